@@ -72,7 +72,7 @@ public final class BackupTool implements AutoCloseable {
   }
 
   public List<Interval> ranges() throws IOException {
-    try (Store store = Stores.open(archive.toString(), Map.of())) {
+    try (Store store = Stores.open(archive.toString())) {
       return Archive.open(store).catalog().ranges();
     }
   }

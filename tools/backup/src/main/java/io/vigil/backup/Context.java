@@ -37,8 +37,7 @@ public record Context(
             this::log);
     Map<String, String> identities =
         Keys.identities(options.all("--identity").stream().map(Path::of).toList());
-    return new EncryptedStore(
-        Stores.open(destination, environment, this::log), recipients, identities);
+    return new EncryptedStore(Stores.open(destination, this::log), recipients, identities);
   }
 
   Connector connector(BackupOptions options) throws IOException {

@@ -22,7 +22,6 @@ import java.security.KeyPair;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.BeforeEach;
@@ -46,7 +45,7 @@ class EncryptionTest {
     tool = new Restores(folder, folder.resolve("archive"));
     store =
         new EncryptedStore(
-            Stores.open(tool.archive.toString(), Map.of()),
+            Stores.open(tool.archive.toString()),
             () -> recipients,
             Keys.identities(List.of(folder.resolve("first"))));
   }
@@ -85,7 +84,7 @@ class EncryptionTest {
 
     try (Store plain =
         new EncryptedStore(
-            Stores.open(tool.archive.toString(), Map.of()), List::of, Keys.identities(List.of()))) {
+            Stores.open(tool.archive.toString()), List::of, Keys.identities(List.of()))) {
       Archive.open(plain);
       assertThatIOException()
           .isThrownBy(() -> plain.put("a", new byte[0]))

@@ -28,11 +28,15 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManagerFactory;
 import software.amazon.awssdk.core.exception.NonRetryableException;
+import software.amazon.awssdk.http.SdkHttpClient;
+import software.amazon.awssdk.http.SdkHttpService;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionFactory;
+import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
+import software.amazon.awssdk.utils.AttributeMap;
 
 /**
  * Opens the SDK's connections. Its own factory reads only {@code HTTP_PROXY}, knows no domains in
- * {@code NO_PROXY}, and cannot reload CAs.
+ * {@code NO_PROXY}, and ignores {@code AWS_CA_BUNDLE}.
  */
 final class HttpConnections implements UrlConnectionFactory {
   private static final int CONNECT_TIMEOUT_MS = 5000;
@@ -44,15 +48,32 @@ final class HttpConnections implements UrlConnectionFactory {
     System.getProperties().putIfAbsent(NO_TUNNEL_LOGIN, "");
   }
 
-  private final Variables variables;
   private final Supplier<SSLSocketFactory> tls;
 
   /** The JDK reuses a connection only with the same authenticator. */
   private final Map<String, Authenticator> logins = new ConcurrentHashMap<>();
 
-  HttpConnections(Variables variables, Consumer<String> log) throws IOException {
-    this.variables = variables;
-    Path bundle = variables.first("AWS_CA_BUNDLE").map(Path::of).orElse(null);
+  /** Gives the same connections to the STS clients that the SDK builds for roles. */
+  public static final class Service implements SdkHttpService, SdkHttpClient.Builder<Service> {
+    @Override
+    public Service createHttpClientBuilder() {
+      return this;
+    }
+
+    @Override
+    public SdkHttpClient buildWithDefaults(AttributeMap defaults) {
+      try {
+        // The S3 client logs the same reloads.
+        return UrlConnectionHttpClient.create(new HttpConnections(line -> {}));
+      } catch (IOException e) {
+        throw new UncheckedIOException(e.getMessage(), e);
+      }
+    }
+  }
+
+  HttpConnections(Consumer<String> log) throws IOException {
+    Path bundle =
+        AwsSettings.variableOrProfile("AWS_CA_BUNDLE", "ca_bundle").map(Path::of).orElse(null);
     tls =
         bundle == null
             ? HttpsURLConnection::getDefaultSSLSocketFactory
@@ -95,13 +116,13 @@ final class HttpConnections implements UrlConnectionFactory {
   }
 
   /** Null for a direct connection. */
-  private URI proxyFor(URI target) {
+  private static URI proxyFor(URI target) {
     Optional<String> text =
         target.getScheme().equals("https")
-            ? variables.first("https_proxy", "HTTPS_PROXY", "http_proxy", "HTTP_PROXY")
-            : variables.first("http_proxy", "HTTP_PROXY");
+            ? AwsSettings.variable("https_proxy", "HTTPS_PROXY", "http_proxy", "HTTP_PROXY")
+            : AwsSettings.variable("http_proxy", "HTTP_PROXY");
     if (text.isEmpty()
-        || NoProxy.covers(variables.first("no_proxy", "NO_PROXY").orElse(""), target)) {
+        || NoProxy.covers(AwsSettings.variable("no_proxy", "NO_PROXY").orElse(""), target)) {
       return null;
     }
     String problem =

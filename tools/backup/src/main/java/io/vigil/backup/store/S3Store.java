@@ -5,14 +5,11 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
-import java.net.SocketException;
-import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -20,14 +17,16 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import software.amazon.awssdk.auth.credentials.AwsCredentials;
+import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
 import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
-import software.amazon.awssdk.core.exception.ApiCallTimeoutException;
 import software.amazon.awssdk.core.exception.NonRetryableException;
 import software.amazon.awssdk.core.exception.RetryableException;
 import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.profiles.ProfileFileLocation;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
@@ -61,14 +60,11 @@ final class S3Store implements Store {
           "ConditionalRequestConflict",
           "OperationAborted");
 
-  /** {@code uploader} makes one attempt, since the SDK would repeat an upload that has arrived. */
-  private record Clients(S3Route route, S3Client client, S3Client uploader) {}
+  private final DefaultCredentialsProvider credentials;
+  private final S3Client client;
 
-  private final S3Credentials credentials;
-  private final List<Clients> candidates = new ArrayList<>();
-
-  /** Null until one of several candidates has worked. */
-  private volatile Clients chosen;
+  /** Makes one attempt, since the SDK would repeat an upload that has arrived. */
+  private final S3Client uploader;
 
   private final String bucket;
 
@@ -78,78 +74,21 @@ final class S3Store implements Store {
   /** False once the provider has turned out to reject If-None-Match. */
   private volatile boolean conditional = true;
 
-  static Store open(String destination, Map<String, String> environment, Consumer<String> log)
-      throws IOException {
-    return new S3Store(destination, new Variables(environment), ATTEMPT_TIMEOUT, log);
+  static Store open(String destination, Consumer<String> log) throws IOException {
+    return new S3Store(destination, ATTEMPT_TIMEOUT, log);
   }
 
-  S3Store(String destination, Variables variables, Duration attemptTimeout, Consumer<String> log)
-      throws IOException {
+  S3Store(String destination, Duration attemptTimeout, Consumer<String> log) throws IOException {
     Matcher parts = DESTINATION.matcher(destination);
     if (!parts.matches()) {
       throw new IOException("an S3 destination has the form s3://BUCKET[/PREFIX]");
     }
     bucket = parts.group(1);
     folder = parts.group(2) == null || parts.group(2).isEmpty() ? "" : parts.group(2) + "/";
-    AwsProfile profile = new AwsProfile(variables, log);
-    List<S3Settings> all = new ArrayList<>();
-    for (Variables each : profile.candidates()) {
-      S3Settings settings = new S3Settings(each, attemptTimeout, log);
-      all.add(settings);
-      for (S3Route route : settings.routes(bucket)) {
-        candidates.add(
-            new Clients(route, settings.s3(route, S3Settings.ATTEMPTS), settings.s3(route, 1)));
-      }
-    }
-    credentials = new S3Credentials(variables, all.getFirst(), profile, log);
-    chosen = candidates.size() == 1 ? candidates.getFirst() : null;
-  }
-
-  /**
-   * Chooses the first route that can list the bucket. Only a listing proves a route: a store that
-   * reads the URL the other way would take an object's request for another key or bucket.
-   */
-  private Clients clients() throws IOException {
-    if (chosen != null) {
-      return chosen;
-    }
-    List<IOException> failures = new ArrayList<>();
-    for (Clients candidate : candidates) {
-      try {
-        listPage(candidate.client, "", null, 1);
-        chosen = candidate;
-        return candidate;
-      } catch (IOException e) {
-        if (e instanceof InterruptedIOException || (failures.isEmpty() && isOutage(e))) {
-          throw e;
-        }
-        failures.add(e);
-      }
-    }
-    IOException first = failures.getFirst();
-    if (!candidates.getFirst().route.pathStyle() || candidates.get(1).route.pathStyle()) {
-      throw first;
-    }
-    String message =
-        first.getMessage() + "; with the bucket in the host name, " + failures.get(1).getMessage();
-    throw first instanceof RefusedException
-        ? new RefusedException(message, first.getCause())
-        : new IOException(message, first.getCause());
-  }
-
-  /** Says nothing about the route. An unknown host does: a provider may name only its buckets. */
-  private static boolean isOutage(IOException failure) {
-    if (failure.getCause() instanceof S3Exception error) {
-      return error.statusCode() / 100 != 3 && !isRefusal(error) && !isUnsupported(error);
-    }
-    for (Throwable cause = failure.getCause(); cause != null; cause = cause.getCause()) {
-      if (cause instanceof SocketException
-          || cause instanceof SocketTimeoutException
-          || cause instanceof ApiCallTimeoutException) {
-        return true;
-      }
-    }
-    return false;
+    S3Settings settings = new S3Settings(attemptTimeout, log);
+    credentials = settings.credentials();
+    client = settings.s3(S3Settings.ATTEMPTS);
+    uploader = settings.s3(1);
   }
 
   @Override
@@ -223,7 +162,6 @@ final class S3Store implements Store {
 
   private void upload(String name, byte[] content, String ifNoneMatch) throws IOException {
     String key = key(name);
-    S3Client uploader = clients().uploader;
     call(
         "write",
         name,
@@ -251,7 +189,6 @@ final class S3Store implements Store {
   /** Downloads the whole object, so that the time limit and the retries cover its body. */
   private byte[] downloadOrNull(String name) throws IOException {
     String key = key(name);
-    S3Client client = clients().client;
     return call(
         "read",
         name,
@@ -293,10 +230,9 @@ final class S3Store implements Store {
   @Override
   public void scan(String prefix, Consumer<Entry> sink) throws IOException {
     String start = folder + ObjectNames.checkPrefix(prefix);
-    S3Client client = clients().client;
     ListObjectsV2Response page = null;
     do {
-      page = listPage(client, prefix, page == null ? null : page.nextContinuationToken(), null);
+      page = listPage(prefix, page == null ? null : page.nextContinuationToken());
       for (S3Object object : page.contents()) {
         String name = object.key().startsWith(start) ? object.key().substring(folder.length()) : "";
         if (ObjectNames.isValid(name)) {
@@ -306,9 +242,8 @@ final class S3Store implements Store {
     } while (page.isTruncated());
   }
 
-  /** {@code token} and {@code maxKeys} may be null. */
-  private ListObjectsV2Response listPage(
-      S3Client client, String prefix, String token, Integer maxKeys) throws IOException {
+  /** {@code token} is null for the first page. */
+  private ListObjectsV2Response listPage(String prefix, String token) throws IOException {
     ListObjectsV2Response page =
         call(
             "list",
@@ -320,7 +255,6 @@ final class S3Store implements Store {
                             .overrideConfiguration(signed)
                             .bucket(bucket)
                             .prefix(folder + prefix)
-                            .maxKeys(maxKeys)
                             .continuationToken(token)));
     // A short listing would look like lost data, and a repeated token would never end.
     String next = page.nextContinuationToken();
@@ -334,7 +268,6 @@ final class S3Store implements Store {
   @Override
   public void delete(String name) throws IOException {
     String key = key(name);
-    S3Client client = clients().client;
     call(
         "delete",
         name,
@@ -361,7 +294,7 @@ final class S3Store implements Store {
       throws IOException {
     AwsRequestOverrideConfiguration signed =
         AwsRequestOverrideConfiguration.builder()
-            .credentialsProvider(StaticCredentialsProvider.create(credentials.current()))
+            .credentialsProvider(StaticCredentialsProvider.create(currentCredentials()))
             .build();
     FutureTask<T> task = new FutureTask<>(() -> request.apply(signed));
     Thread.startVirtualThread(task);
@@ -380,7 +313,22 @@ final class S3Store implements Store {
     }
   }
 
-  static String reason(Throwable failure) {
+  private AwsCredentials currentCredentials() throws IOException {
+    try {
+      return credentials.resolveCredentials();
+    } catch (RuntimeException e) { // A malformed profile, for one, is no SdkException.
+      throw new IOException(
+          "no S3 credentials. Set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, put keys into "
+              + ProfileFileLocation.credentialsFilePath()
+              + ", or for an EC2 instance's role set AWS_EC2_METADATA_DISABLED=false. The SDK says:"
+              + " "
+              // Its message lists the providers twice.
+              + reason(e).replaceFirst("(?s)^Unable to load credentials from any .*?\\) : ", ""),
+          e);
+    }
+  }
+
+  private static String reason(Throwable failure) {
     if (failure instanceof AwsServiceException refusal && refusal.awsErrorDetails() != null) {
       AwsErrorDetails details = refusal.awsErrorDetails();
       return "HTTP "
@@ -393,10 +341,8 @@ final class S3Store implements Store {
 
   @Override
   public void close() {
-    for (Clients each : candidates) {
-      each.client.close();
-      each.uploader.close();
-    }
+    client.close();
+    uploader.close();
     credentials.close();
   }
 

@@ -3,7 +3,6 @@ package io.vigil.backup.store;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Map;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
@@ -17,21 +16,19 @@ public final class Stores {
 
   private Stores() {}
 
-  public static Store open(String destination, Map<String, String> environment) throws IOException {
-    return open(destination, environment, System.err::println);
+  public static Store open(String destination) throws IOException {
+    return open(destination, System.err::println);
   }
 
   /**
-   * Opens a destination without contacting or creating it.
+   * Opens a destination without contacting or creating it. S3's settings come from the environment.
    *
    * @param log gets warnings, and a line when a file of the settings is reloaded
    * @throws IOException with a message for the user, if the destination or its settings are invalid
    */
-  public static Store open(
-      String destination, Map<String, String> environment, Consumer<String> log)
-      throws IOException {
+  public static Store open(String destination, Consumer<String> log) throws IOException {
     if (destination.startsWith("s3:")) {
-      return S3Store.open(destination, environment, log);
+      return S3Store.open(destination, log);
     }
     if (destination.isEmpty() || destination.contains("://")) {
       throw new IOException("the destination must be a directory or s3://BUCKET[/PREFIX]");

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.vigil.backup.archive.Archive;
 import io.vigil.backup.archive.Catalog;
 import io.vigil.backup.archive.Interval;
+import io.vigil.backup.store.Aws;
 import io.vigil.backup.store.MockBucket;
 import io.vigil.backup.store.MockBucket.Fault;
 import io.vigil.backup.store.Store;
-import io.vigil.backup.store.Stores;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -34,7 +34,7 @@ class LockedBucketTest {
   @BeforeEach
   void open() throws IOException {
     bucket = new MockBucket(null);
-    store = Stores.open("s3://b", bucket.environment());
+    store = Aws.open("s3://b", bucket.environment());
   }
 
   @AfterEach

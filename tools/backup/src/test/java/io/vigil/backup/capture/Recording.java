@@ -46,7 +46,7 @@ public final class Recording implements AutoCloseable {
   }
 
   public Recording(Path archive, long spoolBytes, long mergeMs) throws IOException {
-    this(Stores.open(archive.toString(), Map.of()), archive.getParent(), spoolBytes, mergeMs);
+    this(Stores.open(archive.toString()), archive.getParent(), spoolBytes, mergeMs);
   }
 
   public Recording(Store store, Path spoolFolder, long spoolBytes, long mergeMs) {

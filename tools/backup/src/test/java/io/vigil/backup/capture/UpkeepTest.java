@@ -7,7 +7,6 @@ import io.vigil.backup.store.Stores;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -15,7 +14,7 @@ class UpkeepTest {
   @Test
   void theUsersOwnReadmeStays(@TempDir Path folder) throws IOException {
     Path readme = Files.writeString(folder.resolve("README"), "precious");
-    try (Store store = Stores.open(folder.toString(), Map.of())) {
+    try (Store store = Stores.open(folder.toString())) {
       Upkeep.openWritable(new Run(store, null, new RunLog(System.out), () -> 0));
     }
     assertThat(readme).hasContent("precious");

@@ -8,7 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -19,7 +18,7 @@ class DirectoryStoreTest extends StoreContract {
   @Override
   Store open() throws IOException {
     root = parent.resolve("archive");
-    return Stores.open(root.toString(), Map.of());
+    return Stores.open(root.toString());
   }
 
   private static String mode(Path file) throws IOException {

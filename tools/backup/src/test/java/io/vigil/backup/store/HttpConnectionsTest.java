@@ -66,7 +66,7 @@ class HttpConnectionsTest {
   }
 
   private void use() throws IOException {
-    try (Store store = Stores.open("s3://b", environment)) {
+    try (Store store = Aws.open("s3://b", environment)) {
       store.put("a", new byte[100_000]);
       assertThat(StoreContract.read(store, "a")).hasSize(100_000);
     }
@@ -81,7 +81,7 @@ class HttpConnectionsTest {
   void theBundleIsReloadedUnlessItIsInvalid() throws IOException {
     Path bundle = trust();
     List<String> log = new CopyOnWriteArrayList<>();
-    try (Store store = Stores.open("s3://b", environment, log::add)) {
+    try (Store store = Aws.open("s3://b", environment, log::add)) {
       Files.writeString(bundle, "");
       store.list("");
       Files.writeString(bundle, certificate);

@@ -56,7 +56,7 @@ class S3BackupTest {
     int port = freePort();
     try (SeaweedFs s3 = new SeaweedFs(Files.createDirectory(folder.resolve("s3")));
         FaultyProxy proxy = new FaultyProxy(s3.port());
-        Store direct = Stores.open(DESTINATION, SeaweedFs.environment(s3.port()))) {
+        Store direct = Aws.open(DESTINATION, SeaweedFs.environment(s3.port()))) {
       environment = SeaweedFs.environment(proxy.port());
       Process server = start("server --repl-diskless-sync-delay 0 --port " + port);
       await(server, () -> output(server).contains("Ready to accept"));

@@ -11,10 +11,10 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -22,14 +22,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import software.amazon.awssdk.core.SdkSystemSetting;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Every endpoint setting names a mock on loopback, so that no mistake reaches a real service. */
 class S3CredentialsTest {
   @TempDir Path home;
   private final List<String> asked = new CopyOnWriteArrayList<>();
-  private final List<String> warnings = new ArrayList<>();
-  private final List<String> properties = new ArrayList<>();
   private volatile Duration lifetime = Duration.ofHours(6);
   private MockBucket bucket;
   private HttpServer issuer;
@@ -45,24 +44,17 @@ class S3CredentialsTest {
     url = "http://127.0.0.1:" + issuer.getAddress().getPort();
     environment = bucket.environment();
     environment.keySet().removeIf(name -> name.contains("ACCESS_KEY"));
-    environment.put("HOME", home.toString());
+    environment.put("AWS_CONFIG_FILE", home.resolve("config").toString());
+    environment.put("AWS_SHARED_CREDENTIALS_FILE", home.resolve("credentials").toString());
     environment.put("AWS_ENDPOINT_URL_STS", url);
-    set(SdkSystemSetting.AWS_EC2_METADATA_SERVICE_ENDPOINT, url);
-    set(SdkSystemSetting.AWS_CONTAINER_SERVICE_ENDPOINT, url);
+    environment.put("AWS_EC2_METADATA_SERVICE_ENDPOINT", url);
+    environment.put("AWS_CONTAINER_SERVICE_ENDPOINT", url);
   }
 
   @AfterEach
   void stop() {
-    properties.forEach(System::clearProperty);
     issuer.stop(0);
     bucket.close();
-  }
-
-  /** The SDK reads some settings from the process, where a property overrides a variable. */
-  private void set(SdkSystemSetting setting, String value) {
-    environment.put(setting.environmentVariable(), value);
-    System.setProperty(setting.property(), value);
-    properties.add(setting.property());
   }
 
   private void issue(HttpExchange exchange) throws IOException {
@@ -117,11 +109,11 @@ class S3CredentialsTest {
   }
 
   private void write(String name, String content) throws IOException {
-    Files.writeString(Files.createDirectories(home.resolve(".aws")).resolve(name), content);
+    Files.writeString(home.resolve(name), content);
   }
 
   private String signer() throws IOException {
-    try (Store store = Stores.open("s3://b", environment, warnings::add)) {
+    try (Store store = Aws.open("s3://b", environment)) {
       return signer(store);
     }
   }
@@ -137,7 +129,7 @@ class S3CredentialsTest {
   void webIdentityIsRenewedWithTheCurrentToken() throws IOException {
     Path file = webIdentity("first");
     lifetime = Duration.ofSeconds(30); // The SDK renews a minute early.
-    try (Store store = Stores.open("s3://b", environment)) {
+    try (Store store = Aws.open("s3://b", environment)) {
       assertThat(signer(store)).isEqualTo("for-first");
       Files.writeString(file, "second");
       lifetime = Duration.ofHours(6);
@@ -149,31 +141,70 @@ class S3CredentialsTest {
   }
 
   @Test
-  void aFailingSourceIsNamedAndNoOtherIsTried() throws IOException {
+  void aFailingSourceIsNamed() throws IOException {
     Path file = webIdentity("expired");
-    set(SdkSystemSetting.AWS_EC2_METADATA_DISABLED, "false");
-    assertThatIOException()
-        .isThrownBy(this::signer)
-        .withMessageContaining("from web identity")
-        .withMessageContaining("ExpiredTokenException");
+    assertThatIOException().isThrownBy(this::signer).withMessageContaining("WebIdentityToken");
     Files.delete(file);
     assertThatIOException().isThrownBy(this::signer).withMessageContaining(file.toString());
     assertThat(asked).hasSize(1);
-    environment.remove("AWS_ROLE_ARN");
-    assertThatIOException().isThrownBy(this::signer).withMessageContaining("needs AWS_ROLE_ARN");
+  }
+
+  private static String keys(String profile, String id) {
+    return "[%s]\naws_access_key_id = %s\naws_secret_access_key = hunter2\n".formatted(profile, id);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"credentials, default, new", "config, default, new", "credentials, base, r-by-new"})
+  void rotatedKeysAreUsedAtOnce(String file, String profile, String signer) throws IOException {
+    write(
+        "config",
+        "[default]\n" + (profile.equals("base") ? "role_arn=r\nsource_profile=base" : ""));
+    write("prepared", keys(profile, "new"));
+    write(file, keys(profile, "old"));
+    try (Store store = Aws.open("s3://b", environment)) {
+      assertThat(signer(store)).endsWith("old");
+      Files.move(home.resolve("prepared"), home.resolve(file), StandardCopyOption.REPLACE_EXISTING);
+      assertThat(signer(store)).isEqualTo(signer);
+    }
   }
 
   @Test
-  void keysInTheFileComeBeforeARole() throws IOException {
+  void aProcessIsAskedAgainWhenItsKeysExpire() throws IOException {
+    String json =
+        "{\"Version\": 1, \"AccessKeyId\": \"%s\", \"SecretAccessKey\": \"s\", \"Expiration\":"
+            + " \"%s\"}";
+    write("config", "[default]\ncredential_process = cat '" + home.resolve("made") + "'\n");
+    write("made", json.formatted("old", Instant.EPOCH));
+    try (Store store = Aws.open("s3://b", environment)) {
+      assertThat(signer(store)).isEqualTo("old");
+      write("made", json.formatted("new", Instant.now().plus(lifetime)));
+      assertThat(signer(store)).isEqualTo("new");
+    }
+  }
+
+  @Test
+  void aDamagedFileDoesNotChangeTheIdentity() throws IOException {
+    environment.put("AWS_CONTAINER_CREDENTIALS_RELATIVE_URI", "/task/role");
+    write("credentials", keys("default", "own"));
+    try (Store store = Aws.open("s3://b", environment)) {
+      assertThat(signer(store)).isEqualTo("own");
+      write("credentials", "");
+      assertThatIOException().isThrownBy(() -> signer(store));
+      write("credentials", keys("default", "next"));
+      assertThat(signer(store)).isEqualTo("next");
+    }
+    assertThat(asked).isEmpty();
+  }
+
+  @Test
+  void stsIsReachedThroughTheSameProxyRules() throws IOException {
     webIdentity("first");
-    Files.writeString(
-        Files.createDirectory(home.resolve(".aws")).resolve("credentials"),
-        "[default]\naws_access_key_id = own\naws_secret_access_key = s\n");
-    assertThat(signer()).isEqualTo("own");
-    assertThat(warnings).singleElement().asString().contains("web identity", "=/dev/null");
-    environment.put("AWS_SHARED_CREDENTIALS_FILE", "/dev/null");
+    environment.put("AWS_ENDPOINT_URL_STS", "http://sts.test");
+    environment.put("HTTP_PROXY", url);
+    environment.put("NO_PROXY", "127.0.0.0/8");
     assertThat(signer()).isEqualTo("for-first");
-    assertThat(warnings).hasSize(1);
+    environment.put("HTTP_PROXY", "socks5://127.0.0.1:1");
+    assertThatIOException().isThrownBy(this::signer).withMessageContaining("must have the form");
   }
 
   @Test
@@ -199,6 +230,7 @@ class S3CredentialsTest {
         """
             .formatted(Files.writeString(home.resolve("token"), "web")));
     assertThat(signer()).isEqualTo("outer-by-inner-by-own");
+    environment.put("AWS_EC2_METADATA_DISABLED", "false");
     for (String[] example :
         new String[][] {
           {"instance", "outer-by-for-role"}, {"web", "for-web"}, {"process", "made"}
@@ -206,73 +238,53 @@ class S3CredentialsTest {
       environment.put("AWS_PROFILE", example[0]);
       assertThat(signer()).isEqualTo(example[1]);
     }
-    assertThat(warnings).isEmpty();
   }
 
-  @Test
-  void anIdentityThatWorkedStaysAndTheSkippedLoginIsNamed() throws IOException {
-    set(SdkSystemSetting.AWS_CONTAINER_CREDENTIALS_RELATIVE_URI, "/task/role");
-    write("config", "[default]\nrole_arn = outer\ncredential_source = EcsContainer\n");
-    assertThat(signer()).isEqualTo("for-role");
-    assertThat(warnings).singleElement().asString().contains("AWS_PROFILE=default");
-    environment.put("AWS_PROFILE", "default");
-    assertThat(signer()).isEqualTo("outer-by-for-role");
-    write("credentials", "[default]\naws_access_key_id = own\naws_secret_access_key = s\n");
-    assertThat(signer()).isEqualTo("own");
-    assertThat(warnings).hasSize(2).last().asString().contains("role_arn");
-  }
-
-  @Test
-  void aLoginThatCannotWorkIsExplained() throws IOException {
-    for (String[] example :
-        new String[][] {
-          {"sso_session = work", "aws configure export-credentials --profile default"},
-          {"role_arn = a\nsource_profile = default", "its own source_profile"},
-          {"role_arn = a\nsource_profile = gone", "gone has no access key"},
-          {"role_arn = a\nsource_profile = b\nmfa_serial = c", "MFA"},
-          {"credential_process = exit 3", "credential_process of the profile default"}
-        }) {
-      write("config", "[default]\n" + example[0] + "\n");
-      assertThatIOException().isThrownBy(this::signer).withMessageContaining(example[1]);
-    }
+  @ParameterizedTest
+  @CsvSource({
+    "output = json, no credentials",
+    "role_arn = a;source_profile = default, Circular",
+    "role_arn = a;source_profile = gone, gone",
+    "role_arn = a;credential_source = Ec2InstanceMetadata, AWS_EC2_METADATA_DISABLED=false",
+    "credential_process = exit 3, process-based"
+  })
+  void aLoginThatCannotWorkIsExplained(String lines, String cause) throws IOException {
+    write("credentials", keys("other", "own"));
+    write("config", "[default]\n" + lines.replace(';', '\n') + "\n");
+    assertThatIOException()
+        .isThrownBy(this::signer)
+        .withMessageContainingAll("no S3 credentials", home.resolve("credentials") + "", cause)
+        .withMessageNotContaining("hunter2");
     assertThat(asked).isEmpty();
   }
 
   @Test
   void aPodIdentitySendsItsToken() throws IOException {
     Path file = Files.writeString(home.resolve("token"), "pod");
-    set(SdkSystemSetting.AWS_CONTAINER_CREDENTIALS_FULL_URI, url + "/pod/role");
-    set(SdkSystemSetting.AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE, file.toString());
+    environment.put("AWS_CONTAINER_CREDENTIALS_FULL_URI", url + "/pod/role");
+    environment.put("AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE", file.toString());
     assertThat(signer()).isEqualTo("for-role");
     assertThat(asked).containsExactly("/pod/role pod");
   }
 
   @Test
   void aTaskRoleIsFetched() throws IOException {
-    set(SdkSystemSetting.AWS_CONTAINER_CREDENTIALS_RELATIVE_URI, "/task/role");
-    assertThat(signer()).isEqualTo("for-role");
-  }
-
-  @Test
-  void aProfileLeadsToTheRoleUnlessItIsMissingOrHasItsOwnLogin() throws IOException {
-    set(SdkSystemSetting.AWS_CONTAINER_CREDENTIALS_RELATIVE_URI, "/task/role");
-    Files.writeString(
-        Files.createDirectory(home.resolve(".aws")).resolve("config"),
-        "[profile plain]\nregion = one\n[profile other]\nrole_arn = another\n");
-    for (String name : List.of("other", "misspelt")) {
-      environment.put("AWS_PROFILE", name);
-      assertThatIOException().isThrownBy(this::signer).withMessageContaining("no S3 credentials");
-    }
-    assertThat(asked).isEmpty();
-    environment.put("AWS_PROFILE", "plain");
+    environment.put("AWS_CONTAINER_CREDENTIALS_RELATIVE_URI", "/task/role");
     assertThat(signer()).isEqualTo("for-role");
   }
 
   @Test
   void instanceMetadataIsUsedOnlyOnRequest() throws IOException {
     assertThatIOException().isThrownBy(this::signer).withMessageContaining("no S3 credentials");
-    assertThat(asked).isEmpty();
-    set(SdkSystemSetting.AWS_EC2_METADATA_DISABLED, "false");
+    // In this mode, the SDK would ask the instance for its region.
+    environment.put("AWS_DEFAULTS_MODE", "auto");
+    webIdentity("first");
+    assertThat(signer()).isEqualTo("for-first");
+    assertThat(asked).noneMatch(request -> request.startsWith("/latest"));
+
+    asked.clear();
+    environment.remove("AWS_WEB_IDENTITY_TOKEN_FILE");
+    environment.put("AWS_EC2_METADATA_DISABLED", "false");
     assertThat(signer()).isEqualTo("for-role");
     assertThat(asked.getFirst()).startsWith("/latest/api/token");
   }

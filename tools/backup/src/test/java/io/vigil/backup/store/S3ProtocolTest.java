@@ -27,7 +27,7 @@ class S3ProtocolTest {
   @BeforeEach
   void open() throws IOException {
     bucket = new MockBucket(null);
-    store = Stores.open("s3://b", bucket.environment());
+    store = Aws.open("s3://b", bucket.environment());
   }
 
   @AfterEach

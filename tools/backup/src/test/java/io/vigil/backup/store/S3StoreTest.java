@@ -49,7 +49,7 @@ class S3StoreTest extends StoreContract {
   Store open() throws IOException {
     proxy = new FaultyProxy(server.port());
     environment = SeaweedFs.environment(proxy.port());
-    return Stores.open(destination + "/", environment);
+    return Aws.open(destination + "/", environment);
   }
 
   @AfterEach
@@ -108,8 +108,7 @@ class S3StoreTest extends StoreContract {
   @Test
   void aStalledServerEndsInATimeout() throws IOException {
     proxy.always(Fault.STALL);
-    try (Store hasty =
-        new S3Store(destination, new Variables(environment), Duration.ofMillis(300), line -> {})) {
+    try (Store hasty = new S3Store(destination, Duration.ofMillis(300), line -> {})) {
       assertThatIOException().isThrownBy(() -> hasty.put("object", new byte[24 << 20]));
       assertThatIOException()
           .isThrownBy(() -> hasty.get("object"))
@@ -129,7 +128,7 @@ class S3StoreTest extends StoreContract {
   @Test
   void followsThePagesOfAListing() throws IOException {
     List<String> names = IntStream.range(1000, 2050).mapToObj(i -> i / 100 + "/" + i).toList();
-    try (Store direct = Stores.open(destination, SeaweedFs.environment(server.port()));
+    try (Store direct = Aws.open(destination, SeaweedFs.environment(server.port()));
         ExecutorService threads = Executors.newFixedThreadPool(4)) {
       names.forEach(name -> threads.submit(() -> putEmpty(direct, name)));
     }
@@ -145,7 +144,7 @@ class S3StoreTest extends StoreContract {
 
   @Test
   void aMissingBucketIsNotAMissingObject() throws IOException {
-    try (Store absent = Stores.open("s3://absent", environment)) {
+    try (Store absent = Aws.open("s3://absent", environment)) {
       assertThatIOException()
           .isThrownBy(() -> absent.list(""))
           .withMessageContaining("NoSuchBucket");
@@ -164,7 +163,7 @@ class S3StoreTest extends StoreContract {
     environment.keySet().removeIf(name -> name.contains("ACCESS_KEY"));
     environment.put("AWS_SHARED_CREDENTIALS_FILE", file.toString());
     environment.put("AWS_PROFILE", "backup");
-    try (Store rotating = Stores.open(destination, environment)) {
+    try (Store rotating = Aws.open(destination, environment)) {
       assertThatIOException()
           .isThrownBy(() -> rotating.get("object"))
           .withMessageContaining("HTTP 403 SignatureDoesNotMatch")

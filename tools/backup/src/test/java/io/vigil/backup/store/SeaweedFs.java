@@ -78,12 +78,13 @@ final class SeaweedFs implements AutoCloseable {
 
   private void awaitWritable(Path log) throws IOException, InterruptedException {
     Instant limit = Instant.now().plus(PATIENCE);
-    S3Settings settings = new S3Settings(new Variables(environment(port)), PATIENCE, line -> {});
+    Aws.use(environment(port));
+    S3Settings settings = new S3Settings(PATIENCE, line -> {});
     AwsRequestOverrideConfiguration signed =
         AwsRequestOverrideConfiguration.builder()
             .credentialsProvider(() -> AwsBasicCredentials.create(KEY, SECRET))
             .build();
-    try (S3Client client = settings.s3(settings.routes(BUCKET).getFirst(), 1)) {
+    try (S3Client client = settings.s3(1)) {
       while (true) {
         try {
           if (client

@@ -19,7 +19,7 @@ class StoresTest {
 
   private void assertRefused(String destination, String message) {
     assertThatIOException()
-        .isThrownBy(() -> Stores.open(destination, environment))
+        .isThrownBy(() -> Aws.open(destination, environment))
         .withMessageContaining(message)
         .withMessageNotContaining("hunter2");
   }
@@ -37,10 +37,10 @@ class StoresTest {
   @Test
   void aNameWithAColonIsLocalWithAWarning() throws IOException {
     List<String> log = new ArrayList<>();
-    Stores.open("orders:daily", environment, log::add).close();
+    Aws.open("orders:daily", environment, log::add).close();
     Path existing = Files.createTempDirectory(Path.of(""), "me@host:");
     try {
-      Stores.open(existing + "/backups", environment, log::add).close();
+      Aws.open(existing + "/backups", environment, log::add).close();
     } finally {
       Files.delete(existing);
     }
@@ -55,18 +55,25 @@ class StoresTest {
   }
 
   @Test
-  void needsCompleteCredentials(@TempDir Path home) throws IOException {
+  void aMistakeDoesNotLeadToAmazon(@TempDir Path home) throws IOException {
+    Path file = Files.writeString(home.resolve("config"), "[default]\nservices = absent\n");
+    environment.putAll(Map.of("AWS_CONFIG_FILE", file.toString(), "AWS_REGION", "one"));
+    assertRefused("s3://bucket", "[services absent]");
+    environment.put("AWS_PROFILE", "misspelt");
+    assertRefused("s3://bucket", "misspelt, but there is no such profile");
+    environment.put("AWS_ENDPOINT_URL", "");
+    assertRefused("s3://bucket", "http[s]://HOST[:PORT]");
     environment.put("AWS_ENDPOINT_URL", "http://127.0.0.1:1");
-    environment.put("HOME", home.toString());
-    assertRefused("s3://bucket", "/.aws/credentials: No such file or directory");
-
-    Path file = Files.createDirectory(home.resolve(".aws")).resolve("credentials");
-    Files.writeString(file, "[default]\noutput = json\n");
-    assertRefused("s3://bucket", "no access key and secret in [default]");
+    environment.put("AWS_IGNORE_CONFIGURED_ENDPOINT_URLS", "true");
+    assertRefused("s3://bucket", "Remove one of the two");
     Files.writeString(file, "hunter2\n");
+    assertRefused("s3://bucket", file.toString());
     assertRefused("s3://bucket", "line 1");
+  }
 
-    environment.put("AWS_SECRET_ACCESS_KEY", "hunter2");
-    assertRefused("s3://bucket", "set both");
+  @Test
+  void refusesAnUnknownAddressingStyle() {
+    environment.putAll(Map.of("AWS_REGION", "one", "AWS_S3_ADDRESSING_STYLE", "host"));
+    assertRefused("s3://bucket", "must be auto, path or virtual");
   }
 }
