@@ -19,9 +19,8 @@ class BuildIT {
       mkdir -p dev jdk/bin
       cp "$root"/dev/build "$root"/dev/*.sh dev
       echo 'JAVA_VERSION="25"' > jdk/release
-      cat > jdk/bin/mvn << 'END'
+      cat > mvnw << 'END'
       #!/bin/bash
-      [ "$1" != --version ] || { echo Apache Maven 3.9.11; exit; }
       echo "$*" > arguments
       echo '[INFO] Building Vigil Core 1.0     [3/8]'
       for file in tools/cli/target/{cli,libraries/core}.jar tools/backup/target/{backup.jar,libraries/s3} \
@@ -43,7 +42,7 @@ class BuildIT {
       cat core/*/target/classes/io > "$2"
       END
       touch jdk/bin/javac
-      chmod +x jdk/bin/*
+      chmod +x mvnw jdk/bin/*
       """;
 
   @TempDir Path clone;
@@ -55,7 +54,7 @@ class BuildIT {
 
   private String run(String line) throws IOException {
     Map<String, String> jdk = Map.of("VIGIL_JDK", clone + "/jdk");
-    return Script.run(clone, jdk, "PATH=$VIGIL_JDK/bin:$PATH; " + line).output();
+    return Script.run(clone, jdk, line).output();
   }
 
   private Path built(String file) throws IOException {

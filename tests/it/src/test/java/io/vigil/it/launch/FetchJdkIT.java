@@ -23,18 +23,17 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * A clone on a machine without a JDK. Its PATH has only basic tools, package managers are scripts,
- * and a local server offers a small archive whose checksum replaces the pinned ones.
+ * A clone on a machine without a JDK. Its PATH has only basic tools, and a local server offers a
+ * small archive whose checksum replaces the pinned ones.
  */
 @Tag("extended")
 class FetchJdkIT {
   private static final String MACHINE =
       """
       mkdir -p clone/dev tools jdk/bin jvm
-      for tool in bash dirname env flock gzip ln mkdir cp readlink rm sha256sum tar uname; do
+      for tool in bash dirname env flock gzip ln mkdir readlink rm sha256sum tar uname; do
         ln -s "$(command -v $tool)" tools
       done
-      ln -s "$(python3 -c 'import sys; print(sys.executable)')" tools/python3
       echo 'JAVA_VERSION="25.0.1"' > jdk/release
       ln -s /bin/true jdk/bin/java; ln -s /bin/true jdk/bin/javac
       tar -czf archive jdk
@@ -52,7 +51,6 @@ class FetchJdkIT {
   void setUp() throws IOException {
     assertThat(Script.run(folder, Map.of("root", Programs.root().toString()), MACHINE).output())
         .isEmpty();
-    tool("id", "echo 1000");
     server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.createContext(
         "/mirror/",
@@ -78,6 +76,11 @@ class FetchJdkIT {
     assertThat(file.toFile().setExecutable(true)).isTrue();
   }
 
+  private void provide(String name) throws IOException {
+    String link = "path=$(command -v $name) && ln -s $path tools";
+    assumeTrue(Script.run(folder, Map.of("name", name), link).code() == 0, "needs " + name);
+  }
+
   private String mirror(String path) {
     return " VIGIL_JDK_MIRROR=http://127.0.0.1:" + server.getAddress().getPort() + path + " ";
   }
@@ -94,11 +97,9 @@ class FetchJdkIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"python3", "curl", "wget"})
+  @ValueSource(strings = {"curl", "wget"})
   void temurinIsFetchedOnce(String downloader) throws IOException {
-    String only = "path=$(command -v $name) && { [ $name = python3 ] || ln -s $path tools; }";
-    assumeTrue(
-        Script.run(folder, Map.of("name", downloader), only).code() == 0, "needs " + downloader);
+    provide(downloader);
     Script.Result first = find("");
     assertThat(first.output()).contains("fetching Eclipse Temurin 25", "VIGIL_FETCH_JDK=no");
     assertThat(first.code()).as(first.output()).isZero();
@@ -108,6 +109,7 @@ class FetchJdkIT {
 
   @Test
   void aFailedDownloadLeavesNothing() throws IOException {
+    provide("curl");
     assertThat(find(mirror("/missing")).output()).contains("404", "set VIGIL_JDK");
     Files.writeString(folder.resolve("archive"), "something else");
     Script.Result result = find("");
@@ -127,33 +129,19 @@ class FetchJdkIT {
   @Test
   void aSettingForbidsFetching() throws IOException {
     assertThat(find("VIGIL_FETCH_JDK=no").output()).startsWith("vigil: no JDK 25 found");
-    assertThat(find("VIGIL_FETCH_JDK=false").output()).contains("must be yes, no or temurin");
+    assertThat(find("VIGIL_FETCH_JDK=false").output()).contains("must be yes or no");
     assertThat(requests).isEmpty();
     assertThat(folder.resolve("clone/.build")).doesNotExist();
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"apt-get", "dnf"})
-  void rootInstallsTheSystemsPackage(String manager) throws IOException {
-    tool("id", "echo 0");
-    tool(manager, "case \"$*\" in *-y*) cp -R ../jdk ../jvm ;; esac");
-    assertThat(find("").output()).contains("installing", "with " + manager).endsWith("/jvm/jdk\n");
-    assertThat(requests).isEmpty();
-  }
-
   @Test
-  void otherUsersGetCondaForge() throws IOException {
-    tool("apt-get", "echo apt-get ran");
-    tool("micromamba", "mkdir -p $5/lib; cp -R ../jdk $5/lib/jvm");
-    assertThat(find("").output()).doesNotContain("apt-get").endsWith("/conda-openjdk/lib/jvm\n");
-    assertThat(requests).isEmpty();
-  }
-
-  @Test
-  void aFailingSourceLeadsToTheNext() throws IOException {
+  void noPackageManagerRunsEvenForRoot() throws IOException {
     tool("id", "echo 0");
-    tool("apt-get", "[ $2 = update ]");
-    tool("micromamba", "exit 1");
-    assertThat(find("").output().lines().toList().getLast()).contains("/.build/temurin-25");
+    for (String manager : List.of("apt-get", "dnf", "micromamba")) {
+      tool(manager, "echo a manager ran");
+    }
+    assertThat(find("CI=true").output())
+        .contains("needs curl or wget", "`sudo dnf install java-25-openjdk-devel`")
+        .doesNotContain("a manager ran");
   }
 }
