@@ -41,7 +41,7 @@ public final class ServedSentinel implements Served {
     List<SentinelLine> written = from.loader().sentinelLines();
     List<Statement> statements = new ArrayList<>();
     for (SentinelLine line : written) {
-      statements.add(new Statement(line.place().number(), line.place().line(), line.words()));
+      statements.add(new Statement(line.place().number(), line.words()));
     }
     try {
       node.configure(statements);

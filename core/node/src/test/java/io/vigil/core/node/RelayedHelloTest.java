@@ -34,7 +34,7 @@ class RelayedHelloTest {
     ConfigRegistry registry = new ConfigRegistry(new Settings(world));
     node = new SentinelNode(world.env(new MemoryDisk()), registry, "sentinel.conf", List.of());
     List<String> words = List.of("monitor", "mymaster", "10.0.0.1", "6379", "2");
-    node.configure(List.of(new Statement(1, "sentinel " + String.join(" ", words), words)));
+    node.configure(List.of(new Statement(1, words)));
     node.start();
     connect().raw("SENTINEL", "DEBUG", "INFO-PERIOD", "100");
     passMs(1000);

@@ -20,7 +20,7 @@ class SentinelStartTest {
     SentinelNode node =
         new SentinelNode(world.env(new MemoryDisk()), registry, "sentinel.conf", List.of(line));
     List<String> words = List.of("monitor", "mymaster", "10.0.0.1", "6379", "2");
-    node.configure(List.of(new Statement(1, line, words)));
+    node.configure(List.of(new Statement(1, words)));
     world.passMs(60_000);
     node.start();
     world.advanceMs(29_000);

@@ -37,7 +37,7 @@ class SentinelVoteTest {
     for (String line : lines) {
       List<String> words = Arrays.asList(line.split(" "));
       if (words.getFirst().equals("sentinel")) {
-        statements.add(new Statement(1, line, words.subList(1, words.size())));
+        statements.add(new Statement(1, words.subList(1, words.size())));
       }
     }
     node.configure(statements);

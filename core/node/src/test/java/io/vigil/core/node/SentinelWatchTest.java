@@ -32,7 +32,7 @@ class SentinelWatchTest {
     SentinelNode node =
         new SentinelNode(world.env(new MemoryDisk()), registry, "sentinel.conf", List.of());
     List<String> words = List.of("monitor", "mymaster", "10.0.0.1", "6379", "2");
-    node.configure(List.of(new Statement(1, "sentinel " + String.join(" ", words), words)));
+    node.configure(List.of(new Statement(1, words)));
     node.start();
     return node;
   }

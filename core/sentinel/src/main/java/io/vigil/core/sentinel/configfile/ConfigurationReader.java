@@ -73,11 +73,8 @@ public final class ConfigurationReader {
     return usage;
   }
 
-  /**
-   * A statement with its place: {@code words} follow {@code sentinel}; {@code line} is the whole
-   * line as written.
-   */
-  public record Statement(int lineNumber, String line, List<String> words) {}
+  /** A statement with its place: {@code words} follow {@code sentinel}. */
+  public record Statement(int lineNumber, List<String> words) {}
 
   /** A statement that was refused. */
   public static final class Refused extends Exception {
