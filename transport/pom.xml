@@ -15,5 +15,11 @@
       <groupId>io.vigil</groupId>
       <artifactId>core</artifactId>
     </dependency>
+    <dependency>
+      <!-- For private keys that the JDK cannot read. Optional, so that embed requires no library. -->
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcpkix-jdk18on</artifactId>
+      <optional>true</optional>
+    </dependency>
   </dependencies>
 </project>

@@ -1,6 +1,7 @@
 package io.vigil.embed;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.InputStream;
 import java.net.ServerSocket;
@@ -51,6 +52,21 @@ class GuestTest {
     assertThat(Security.getProperty(DISABLED)).isEqualTo(disabled);
     assertThat(System.getProperties()).isEqualTo(properties);
     assertThat(Thread.getDefaultUncaughtExceptionHandler()).isSameAs(handler);
+  }
+
+  @Test
+  @Tag("extended")
+  void aKeyThatNeedsTheOptionalLibraryNamesIt(@TempDir Path folder) throws Exception {
+    Path certificate = makeCertificate(folder);
+    Path key = folder.resolve("key");
+    Files.writeString(key, Files.readString(key).replace("PRIVATE KEY", "EC PRIVATE KEY"));
+    var builder =
+        VigilServer.builder()
+            .set("tls-port", Integer.toString(freePort()))
+            .set("tls-cert-file", certificate.toString())
+            .set("tls-key-file", key.toString())
+            .set("tls-auth-clients", "no");
+    assertThatThrownBy(builder::start).hasMessageContaining("org.bouncycastle:bcpkix-jdk18on");
   }
 
   private static int freePort() throws Exception {
