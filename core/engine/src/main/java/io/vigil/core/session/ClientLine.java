@@ -25,7 +25,7 @@ public final class ClientLine {
     return "id="
         + session.id()
         + " addr="
-        + session.connection().remoteAddress()
+        + Sessions.shownAddress(session.connection())
         + " laddr="
         + session.connection().localAddress()
         + " fd="

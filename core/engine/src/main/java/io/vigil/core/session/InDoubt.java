@@ -194,7 +194,7 @@ public final class InDoubt {
     return "id="
         + session.id()
         + " addr="
-        + session.connection().remoteAddress()
+        + Sessions.shownAddress(session.connection())
         + " name="
         + (session.name() == null ? "" : session.name());
   }

@@ -291,6 +291,28 @@ public final class Sessions {
   }
 
   /**
+   * The address by which operators know a client. One on its relay's machine gets that machine's
+   * host with its own port, which is 0 for a unix socket. Access never depends on this address.
+   */
+  public static String shownAddress(Connection connection) {
+    String own = connection.remoteAddress();
+    Connection relay = connection.carrier();
+    if (relay == null || !namesNoMachine(connection) || namesNoMachine(relay)) {
+      return own;
+    }
+    String machine = relay.remoteAddress();
+    return machine.substring(0, machine.lastIndexOf(':')) + own.substring(own.lastIndexOf(':'));
+  }
+
+  /** Another loopback address, such as 127.0.0.2, has been chosen to tell a client apart. */
+  private static boolean namesNoMachine(Connection connection) {
+    String address = connection.remoteAddress();
+    return connection.isUnixSocket()
+        || address.startsWith("127.0.0.1:")
+        || address.startsWith("[::1]");
+  }
+
+  /**
    * Makes a session of a connection without asking any limit: the link to our primary, or a loader.
    */
   public Session open(Connection connection) {

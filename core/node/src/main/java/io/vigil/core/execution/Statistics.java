@@ -10,6 +10,7 @@ import io.vigil.core.observe.CommandLog;
 import io.vigil.core.observe.Observations;
 import io.vigil.core.session.BlockedReason;
 import io.vigil.core.session.Session;
+import io.vigil.core.session.Sessions;
 import io.vigil.core.spec.AfterCommand;
 import io.vigil.core.spec.Command;
 import io.vigil.core.spec.CommandClock;
@@ -164,7 +165,7 @@ public final class Statistics implements AfterCommand {
         invocation::isRedacted,
         clock.wallMs() / 1000,
         measure,
-        session.connection().remoteAddress(),
+        Sessions.shownAddress(session.connection()),
         session.name() == null ? "" : session.name().toString(),
         mostEntries.get());
     log.trimBytes(invocation.services().sessions().budget().logBytes());

@@ -48,9 +48,9 @@ final class ClientFilter {
     return switch (name) {
       case "TYPE" -> ClientFilter::type;
       case "USER" -> ClientFilter::user;
-      case "ADDR" -> text(each -> each.connection().remoteAddress());
+      case "ADDR" -> text(each -> Sessions.shownAddress(each.connection()));
       case "LADDR" -> text(each -> each.connection().localAddress());
-      case "IP" -> text(each -> Address.hostOf(each.connection().remoteAddress()));
+      case "IP" -> text(each -> Address.hostOf(Sessions.shownAddress(each.connection())));
       case "NAME" -> label(Session::name);
       case "LIB-NAME" -> label(Session::libraryName);
       case "LIB-VER" -> label(Session::libraryVersion);

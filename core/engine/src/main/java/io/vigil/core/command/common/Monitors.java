@@ -5,6 +5,7 @@ import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.Quote;
 import io.vigil.core.resp.ReplyWriter;
 import io.vigil.core.session.Session;
+import io.vigil.core.session.Sessions;
 import io.vigil.core.spec.Origin;
 import java.util.ArrayList;
 import java.util.List;
@@ -76,10 +77,12 @@ public final class Monitors {
     if (origin == Origin.SCRIPT) {
       return "lua";
     }
-    if (session.connection().isUnixSocket()) {
+    String address = Sessions.shownAddress(session.connection());
+    if (session.connection().isUnixSocket()
+        && address.equals(session.connection().remoteAddress())) {
       String path = session.connection().localAddress();
       return "unix:" + path.substring(0, path.lastIndexOf(':'));
     }
-    return session.connection().remoteAddress();
+    return address;
   }
 }
