@@ -8,7 +8,16 @@ tests:
       - {series: 'up{instance="bad"}', values: 1 0+0x29}
       - {series: 'redis_up{instance="good"}', values: 1x30}
       - {series: 'redis_up{instance="bad"}', values: 1 stale}
+      - {series: 'vigil_proxy_info{instance="good"}', values: 1x30}
+      - {series: 'vigil_proxy_info{instance="bad"}', values: 1 stale}
     alert_rule_test:
+      - alertname: VigilProxyDown
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: bad}
+            exp_annotations:
+              summary: "The proxy bad does not answer scrapes."
+              runbook: docs/troubleshooting.md#bring-back-a-proxy
       - alertname: VigilDown
         eval_time: 20m
         exp_alerts:

@@ -1,4 +1,4 @@
-# Prometheus alert rules. Scrape vigil-http-port of every data node and Sentinel, and --metrics of vigil backup run.
+# Prometheus alert rules. Scrape vigil-http-port of every data node, Sentinel and proxy, and --metrics of vigil backup run.
 # Each runbook is a section of the manual, which the Debian package installs under /usr/share/doc/vigil.
 groups:
   - name: vigil
@@ -13,6 +13,14 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} does not answer scrapes."
           runbook: docs/troubleshooting.md#check-a-silent-node
+
+      - alert: VigilProxyDown
+        expr: up == 0 and on (job, instance) last_over_time(vigil_proxy_info[7d])
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The proxy {{ $labels.instance }} does not answer scrapes."
+          runbook: docs/troubleshooting.md#bring-back-a-proxy
 
       # A pending pod is no target at all. Targets that only have a new job name are left out, and so
       # are further shards: they can be drained, and VigilShardUnreachable reports a lost one.

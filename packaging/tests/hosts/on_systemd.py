@@ -192,6 +192,9 @@ class UnitsTest(PackageTest):
         self.assertIn("Seccomp:\t2", Path("/proc", show(PROXY, "MainPID"), "status").read_text())
         with urllib.request.urlopen("http://127.0.0.1:9123/health") as health:
             self.assertEqual(health.status, 200)
+        running = show(PROXY, "MainPID")
+        self.assertIn("vigil-proxy still runs", run("/var/lib/dpkg/info/vigil.postinst", "configure", "0"))
+        self.assertEqual(show(PROXY, "MainPID"), running)
         self.kill_and_await_restart(PROXY)
         self.assertEqual(redis.Redis().get("key"), b"direct and forwarded")
         self.stop(PROXY, SERVER)
