@@ -66,7 +66,7 @@ final class OperatorWorld {
     ROLL_BACK(world -> world.rollOut(world.formerFiles)),
     /** All nodes restart, or are replaced, with unchanged files. */
     REDEPLOY(world -> world.rollOut(world.files)),
-    /** One node tries an edit, which is then withdrawn. */
+    /** One node has an edit, which changes nothing and is then withdrawn. */
     CANARY(OperatorWorld::canary),
     /** One new machine has a wrong file. */
     STRAY(OperatorWorld::stray),
@@ -171,10 +171,8 @@ final class OperatorWorld {
     SimMachine node = shuffled().getFirst();
     Map<Item, String> trial = changed(anyItem());
     deploy(node, trial, false);
-    expectChange(files, trial);
     verify("one node's edit");
     deploy(node, files, rng.nextInt(2) == 0);
-    expectChange(trial, files);
   }
 
   private void stray() {

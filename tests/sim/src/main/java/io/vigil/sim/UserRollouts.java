@@ -168,23 +168,23 @@ public final class UserRollouts {
         from.linkUser().equals(to.linkUser()) && from.linkPassword().equals(to.linkPassword());
     for (SimMachine node : order) {
       String way = plan.equals("mixed") ? any("restart", "replace", "load") : plan;
-      if (way.equals("load") && to.hasAclFile && to.config().equals(from.config())) {
-        load(install(node, groupLines, to));
-      } else {
+      boolean mayLoad = way.equals("load") && to.hasAclFile && to.config().equals(from.config());
+      if (!mayLoad || !loads(install(node, groupLines, to))) {
         restart(node, to, way.equals("replace") && sameLogin);
       }
       watch(rng.nextInt(2) * rng.nextInt(1_500));
     }
   }
 
-  private void load(SimMachine node) {
+  /** False if the file is one of those that need a restart. */
+  private boolean loads(SimMachine node) {
     history.add("  load " + node);
     try (SimClient client = node.connect()) {
       client.call("AUTH", "admin", "admin");
       String reply = client.call("ACL", "LOAD");
-      // The other nodes get the file later, and some edits need a majority of them.
-      boolean waits = reply.startsWith("ERR The ACL file is loaded, except");
-      Violation.check(reply.equals("OK") || waits, "ACL LOAD replies " + reply);
+      boolean refused = reply.matches("ERR .*(NOPERM|line for the default user).*");
+      Violation.check(reply.equals("OK") || refused, "ACL LOAD replies " + reply);
+      return !refused;
     }
   }
 

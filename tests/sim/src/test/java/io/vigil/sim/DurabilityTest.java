@@ -334,9 +334,12 @@ class DurabilityTest {
   }
 
   @Test
-  void anEditOfOneFileChangesTheLevelOfAll() {
+  void anEditOfMostFilesChangesTheLevelOfAll() {
     start("always");
-    first.kill().config(first.config().replace(" always", " everysec")).start();
+    for (SimMachine node : group.others(primary)) {
+      node.kill().config(node.config().replace(" always", " everysec")).start();
+      group.awaitWhole();
+    }
     for (SimMachine node : group.nodes()) {
       scenario.await(
           "the level", 5_000, () -> node.call("CONFIG", "GET", "appendfsync").contains("everysec"));

@@ -66,23 +66,25 @@ class FileAgreementTest {
         .toList();
   }
 
-  @Test
-  void oneNewFileIsNamedAndTwoTakeEffect() {
+  @ParameterizedTest
+  @EnumSource
+  void oneFileIsNamedAndTwoTakeEffect(Way way) {
     start(APP, "timeout 100");
     String before = APP + "\ntimeout 100";
     String after = "user a,b on >second-word\ntimeout 200";
     SimMachine first = nodes.getFirst();
 
-    deploy(Way.REPLACE, first, before, after);
+    deploy(way, first, before, after);
     assertTimeout("100");
     assertThat(differences(first))
         .containsExactly(
             "setting=timeout,cause=ignored", "user=a%2Cb,cause=ignored", "user=app,cause=ignored");
     assertThat(first.log() + first.call("INFO"))
-        .contains("not in effect for timeout, the user 'a,b', the user 'app'")
+        .contains(
+            "not in effect for timeout, the user 'a,b', the user 'app'", "waits until a majority")
         .doesNotContain("-word", PortableUsers.hash("second-word").substring(0, 12));
 
-    deploy(Way.REPLACE, nodes.get(1), before, after);
+    deploy(way, nodes.get(1), before, after);
     assertTimeout("200");
     assertPasswords("app");
     assertPasswords("a,b", "second-word");
@@ -175,13 +177,41 @@ class FileAgreementTest {
   }
 
   @Test
-  void aCommandThatRepeatsAnEditOutlastsItsFile() {
-    SimMachine node = start("timeout 100").node(0);
-    deploy(Way.EDIT, node, "timeout 100", "timeout 200");
-    node.require("CONFIG", "SET", "timeout", "200");
-    deploy(Way.REPLACE, node, "timeout 200", "timeout 100");
+  void withdrawnEditsRevertNoCommand() {
+    start("timeout 100").node(0).require("CONFIG", "SET", "timeout", "200");
+    for (SimMachine node : nodes) {
+      deploy(Way.EDIT, node, "timeout 100", "timeout 300");
+      deploy(Way.EDIT, node, "timeout 300", "timeout 100");
+    }
 
     assertTimeout("200");
+  }
+
+  @Test
+  void aNodeThatWasDownDuringARolloutFollowsIt() {
+    start("requirepass first-word");
+    SimMachine down = nodes.getLast().kill();
+    nodes.subList(0, 2).forEach(node -> deploy(Way.EDIT, node, "first-word", "second-word"));
+    scenario.run(3_000);
+    deploy(Way.EDIT, down, "", "");
+
+    assertPasswords("default", "second-word");
+    assertThat(down.log()).anyMatch(line -> line.contains("overrides this node's files"));
+  }
+
+  @Test
+  void anUneditedWitnessSidesWithNoStaleFile() {
+    OneLineGroup group = start(OneLineGroup.witnessLine(2), "requirepass first-word", "# users");
+    nodes.subList(0, 2).forEach(node -> deploy(Way.EDIT, node, "# users", APP));
+    assertPasswords("app", "first-word");
+
+    deploy(Way.EDIT, group.node(0), APP, "# users");
+    assertPasswords("app", "first-word");
+
+    deploy(Way.EDIT, group.node(2), "requirepass first-word", "requirepass second-word");
+    assertPasswords("default", "first-word");
+    deploy(Way.EDIT, group.node(1), "requirepass first-word", "requirepass second-word");
+    assertPasswords("default", "second-word");
   }
 
   @Test
@@ -197,11 +227,10 @@ class FileAgreementTest {
   }
 
   @Test
-  void deletingADisabledUserInAFileDoesNotFreeItsPassword() {
-    SimMachine node = start(APP).node(0);
-    node.require("ACL", "SETUSER", "app", "off");
-    deploy(Way.EDIT, node, APP, "# gone");
-    deploy(Way.EDIT, node, "# gone", APP);
+  void deletingADisabledUserInTheFilesDoesNotFreeItsPassword() {
+    start(APP).node(0).require("ACL", "SETUSER", "app", "off");
+    rollOut(Way.EDIT, APP, "# gone");
+    rollOut(Way.EDIT, "# gone", APP);
 
     assertPasswords("app");
   }
@@ -240,7 +269,7 @@ class FileAgreementTest {
   }
 
   @Test
-  void aclLoadOnOneNodeRestrictsButDoesNotOpen() {
+  void aclLoadWithoutTheDefaultUsersLineChangesNothing() {
     OneLineGroup group = start("# users");
     nodes.forEach(node -> node.config(node.config().replace("# users", "aclfile users.acl")));
     rollOutAclFile(
@@ -248,10 +277,10 @@ class FileAgreementTest {
     writeAclFile(group.primary(), "user app on nopass %R~a +get");
     SimClient client = group.primary().connect();
     client.call("AUTH", "first-word");
-    assertThat(client.call("ACL", "LOAD")).startsWith("ERR").contains("'default'", "majority");
+    assertThat(client.call("ACL", "LOAD")).startsWith("ERR").contains("line for the default user");
 
     assertPasswords("default", "first-word");
-    assertThat(nodes).noneMatch(node -> node.node().services().access().user("app").mayRun("set"));
+    assertThat(nodes).allMatch(node -> node.node().services().access().user("app").mayRun("set"));
   }
 
   private static final String CLOSED =
@@ -278,10 +307,10 @@ class FileAgreementTest {
 
   @ParameterizedTest
   @CsvSource({"true,probe", "false,probe", "true,default", "false,default"})
-  void oneAclLoadOpensAUserThatAllFilesOpen(boolean onPrimary, String user) {
+  void aclLoadOfOneFileChangesAllNodes(boolean onPrimary, String user) {
     SimMachine loader = node(startClosed(), onPrimary);
     String text = user.equals("probe") ? PROBE : CLOSED.replaceFirst(">first-word", "nopass");
-    nodes.forEach(node -> writeAclFile(node, text));
+    writeAclFile(loader, text);
 
     assertThat(asAdmin(loader, "ACL", "LOAD")).isEqualTo("OK");
     assertThat(loader.node().services().access().user(user).hasNoPassword()).isTrue();
@@ -295,16 +324,40 @@ class FileAgreementTest {
 
   @ParameterizedTest
   @CsvSource({"true", "false"})
-  void aclLoadFailsUntilAMajorityOfTheFilesOpensTheUser(boolean onPrimary) {
-    OneLineGroup group = startClosed();
-    writeAclFile(node(group, onPrimary), PROBE);
-    assertThat(asAdmin(node(group, onPrimary), "ACL", "LOAD")).startsWith("ERR").contains("probe");
-    assertPasswords("probe");
+  void aRefusedAclLoadChangesNothing(boolean onPrimary) {
+    SimMachine loader = node(startClosed(), onPrimary);
+    writeAclFile(loader, PROBE.replace("default on", "default off"));
 
-    writeAclFile(node(group, !onPrimary), PROBE);
-    assertThat(asAdmin(node(group, !onPrimary), "ACL", "LOAD")).isEqualTo("OK");
+    assertThat(asAdmin(loader, "ACL", "LOAD")).startsWith("ERR").contains("must stay on");
     scenario.run(500);
-    assertPasswords("probe", "first-word", "second-word", "third-word");
+    assertPasswords("probe");
+    assertPasswords("default", "first-word");
+  }
+
+  @Test
+  void aclLoadFailsWithoutAPrimary() {
+    OneLineGroup group = startClosed();
+    SimMachine loader = node(group, false);
+    SimClient client = loader.connect();
+    client.call("AUTH", "admin", "first-word");
+    group.others(loader).forEach(SimMachine::kill);
+    writeAclFile(loader, PROBE);
+
+    assertThat(SimClient.text(client.send("ACL", "LOAD").read(6_000))).startsWith("TRYAGAIN");
+    assertThat(loader.node().services().access().user("probe")).isNull();
+  }
+
+  @Test
+  void oneStaleFileUndoesNoAclLoad() {
+    SimMachine loader = node(startClosed(), false);
+    nodes.forEach(node -> writeAclFile(node, CLOSED + "\n" + APP));
+    assertThat(asAdmin(loader, "ACL", "LOAD")).isEqualTo("OK");
+
+    writeAclFile(loader, CLOSED);
+    deploy(Way.EDIT, loader, "", "");
+    assertPasswords("app", "first-word");
+    rollOutAclFile(Way.EDIT, CLOSED);
+    assertPasswords("app");
   }
 
   @Test
@@ -316,8 +369,8 @@ class FileAgreementTest {
     assertThat(asAdmin(primary, "ACL", "LOAD")).isEqualTo("OK");
     assertThat(primary.node().services().access().user("probe")).isNotNull();
 
-    nodes.forEach(node -> writeAclFile(node, "user admin on >first-word ~* &* +@all"));
-    assertThat(asAdmin(primary, "ACL", "LOAD")).isEqualTo("OK");
+    rollOutAclFile(Way.EDIT, "user admin on >first-word ~* &* +@all");
+    primary = nodes.stream().filter(SimMachine::isPrimary).findAny().get();
     asAdmin(primary, "CONFIG", "SET", "requirepass", "second-word");
     assertThat(asAdmin(primary, "ACL", "LOAD")).isEqualTo("OK");
     assertPasswords("default", "second-word");
@@ -335,35 +388,6 @@ class FileAgreementTest {
     assertThat(nodes).noneMatch(node -> node.node().services().access().user("app").mayRun("set"));
     rollOut(way, "app on", "app off");
     assertPasswords("app");
-  }
-
-  @ParameterizedTest
-  @CsvSource({"user:app,false", "user:app,true", "user:other,false"})
-  void anUpgradeMakesTheRevocationThatWasIgnored(String latest, boolean changedSince) {
-    start(APP.replace(" on ", " off "))
-        .node(0)
-        .require("ACL", "SETUSER", "app", "on", "resetpass", ">second-word");
-    scenario.run(1_000);
-    for (SimMachine node : nodes) {
-      // The notes with which 0.7.0 holds an edit back.
-      String text =
-          new String(node.kill().disk().contentOf("dump.rdb.shared"), StandardCharsets.ISO_8859_1);
-      String body =
-          text.split("\n", 2)[1]
-              + "config:vigil-note-held-edits user:app\nconfig:vigil-note-held-latest "
-              + latest
-              + (changedSince ? "\nconfig:vigil-note-held-against 0\n" : "\n");
-      node.disk()
-          .install(
-              "dump.rdb.shared",
-              (PortableUsers.hash(body) + "\n" + body).getBytes(StandardCharsets.ISO_8859_1));
-      node.start();
-      scenario.run(5_000);
-    }
-
-    assertThat(nodes)
-        .extracting(node -> node.node().services().access().user("app").isEnabled())
-        .containsOnly(changedSince);
   }
 
   /** See docs/group-passwords.md#disable-the-default-user. */
@@ -400,7 +424,7 @@ class FileAgreementTest {
   }
 
   @Test
-  void aclLoadOnAnotherShardAloneTakesEffectOrFails() {
+  void aclLoadOnAnotherShardAloneTakesEffect() {
     ShardedGroups groups = ShardedGroups.start(scenario, 2, "# users");
     nodes = groups.nodes();
     nodes.forEach(node -> node.config(node.config().replace("# users", "aclfile users.acl")));
@@ -416,10 +440,9 @@ class FileAgreementTest {
     groups.primary(0).call("ACL", "DELUSER", "app");
     scenario.run(1_000);
     SimMachine last = groups.shard(1).getLast();
-    assertThat(SimClient.text(last.connect().send("ACL", "LOAD").read(5_000)))
-        .startsWith("ERR")
-        .contains("'app'", "first group");
-    assertThat(nodes).allMatch(each -> each.call("ACL", "USERS").equals("[default]"));
+    last.require("ACL", "LOAD");
+    scenario.run(1_000);
+    assertThat(nodes).allMatch(each -> each.call("ACL", "USERS").equals("[app, default]"));
   }
 
   private static void writeAclFile(SimMachine node, String text) {
@@ -522,6 +545,14 @@ class FileAgreementTest {
     assertPasswords("app", "second-word");
     deploy(Way.EDIT, nodes.getLast(), "second-word", "first-word");
     assertPasswords("app", "first-word");
+
+    // A Sentinel's failover rewrites the replicas' files.
+    for (SimMachine replica : nodes.subList(0, 2)) {
+      deploy(Way.EDIT, replica, "first-word", "third-word");
+      replica.require("CONFIG", "REWRITE");
+    }
+    deploy(Way.EDIT, nodes.getLast(), "first-word", "third-word");
+    assertPasswords("app", "third-word");
   }
 
   @Tag("extended")

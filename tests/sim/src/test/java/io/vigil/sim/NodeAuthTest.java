@@ -288,32 +288,4 @@ class NodeAuthTest {
     assertThat(client.call("GET", "k")).startsWith("NOAUTH");
     assertThat(as(OLD, primary, "ACL", "LOG")).contains("auth");
   }
-
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void everyNodeNamesTheOneWhoseFileChangesThePasswordOrAUser(boolean onPrimary) {
-    SimMachine edited = onPrimary ? primary : third;
-    scenario.run(500);
-    edited.kill().config(edited.config().replace(OLD, NEW + "\nuser app on")).start();
-    scenario.run(3_000);
-    group.awaitWhole();
-
-    String start = "node " + nameOf(edited) + " has changed ";
-    for (SimMachine node : group.nodes()) {
-      assertThat(node.log()).filteredOn(line -> line.contains(start + "the password")).hasSize(1);
-      assertThat(node.log()).filteredOn(line -> line.contains(start + "the user 'app'")).hasSize(1);
-      assertThat(as(NEW, node, "INFO", "replication"))
-          .contains("vigil_file_edit0:node=" + nameOf(edited) + ",password=1,users=1,");
-    }
-
-    // A file that only catches up changes nothing.
-    second.kill().config(second.config().replace(OLD, NEW)).start();
-    scenario.run(3_000);
-    assertThat(as(NEW, edited, "INFO", "replication")).doesNotContain("vigil_file_edit1");
-    assertThat(as(NEW, edited, "INFO", "replication")).contains("node=" + nameOf(edited));
-
-    group.nodes().forEach(node -> node.jumpClock(25 * 3_600_000L));
-    scenario.run(1_000);
-    assertThat(as(NEW, edited, "INFO", "replication")).doesNotContain("vigil_file_edit");
-  }
 }

@@ -81,7 +81,7 @@ class PasswordRotationTest {
     for (SimMachine node : nodes) {
       restart(node, node.config().replace(NEW, OLD));
       assertValid(NEW);
-      assertThat(node.log()).anyMatch(line -> line.contains("a retired password"));
+      assertThat(node.log()).anyMatch(line -> line.contains("not in effect for requirepass"));
     }
     run(NEW, nodes.getLast(), "CONFIG SET requirepass " + OLD);
     assertValid(OLD);
@@ -162,7 +162,7 @@ class PasswordRotationTest {
     SimMachine first = startGroup().node(0);
     nodes.forEach(node -> restart(node, node.config().replace("app on", "app off")));
     assertThat(first.call("AUTH", "app", "app-1")).startsWith("WRONGPASS");
-    restart(first, first.config().replace("app off", "app on"));
+    nodes.forEach(node -> restart(node, node.config().replace("app off", "app on")));
     assertThat(first.call("AUTH", "app", "app-1")).isEqualTo("OK");
   }
 
@@ -233,11 +233,11 @@ class PasswordRotationTest {
   }
 
   @Test
-  void oneFileUndoesItsOwnEditAndAMajorityThatOfAll() {
+  void oneFileChangesNoPasswordAndAMajorityDoes() {
     SimMachine node = startGroup().node(0);
     String original = node.config();
     restart(node, original.replace(OLD, "typo"));
-    assertValid("typo");
+    assertValid(OLD);
     restart(node, original);
     assertValid(OLD);
 

@@ -25,6 +25,7 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
@@ -271,13 +272,20 @@ public final class AccessControl {
     }
   }
 
-  /** The same for {@link #loadFile}. */
-  public User previewFile(String name) {
+  /**
+   * Passes the name and portable rules of each user that {@link #loadFile} would set, and changes
+   * nothing. Returns what is wrong with the file, or null.
+   */
+  public String previewFile(BiConsumer<String, String> each) {
     AclFile file = new AclFile(rules, settings.aclFile.get());
-    if (file.read(env.disk()) != null) {
-      return users.named(name);
+    String problem = read(file);
+    if (problem == null) {
+      file.users().forEach(user -> each.accept(user.name(), portable().rulesOf(user)));
+      if (fileDefinesDefaultUser || file.user(Users.DEFAULT) != null) {
+        each.accept(Users.DEFAULT, portable().rulesOf(defaultUserAfter(file)));
+      }
     }
-    return name.equals(Users.DEFAULT) ? defaultUserAfter(file) : file.user(name);
+    return problem;
   }
 
   // ---- questions
@@ -485,8 +493,18 @@ public final class AccessControl {
    * wrong with the file, and then nothing has changed, or null.
    */
   public String loadFile(Session self) {
-    String path = settings.aclFile.get();
-    AclFile file = new AclFile(rules, path);
+    AclFile file = new AclFile(rules, settings.aclFile.get());
+    String problem = read(file);
+    if (problem == null) {
+      User next = defaultUserAfter(file);
+      fileDefinesDefaultUser |= file.user(Users.DEFAULT) != null;
+      users.replaceAll(file.users(), next, self);
+    }
+    return problem;
+  }
+
+  /** Returns why the file cannot be loaded, or null. */
+  private String read(AclFile file) {
     String errors = file.read(env.disk());
     if (errors != null) {
       return errors;
@@ -495,14 +513,11 @@ public final class AccessControl {
     boolean defined = file.user(Users.DEFAULT) != null;
     boolean closed = !defaultUser().hasNoPassword() || !defaultUser().isEnabled();
     boolean opens = closed && next.hasNoPassword() && next.isEnabled();
-    // Where all state is shared, a majority of the files decides that.
-    if (opens && !defined && !settings.sharesState()) {
-      return path
+    if (opens && !defined) {
+      return settings.aclFile.get()
           + " no longer has a line for the default user, who would need no password. Add that"
           + " line, with nopass if you mean it. No user has been changed.";
     }
-    fileDefinesDefaultUser |= defined;
-    users.replaceAll(file.users(), next, self);
     return null;
   }
 

@@ -55,6 +55,7 @@ final class ReplconfCommand {
     request("SHARD", Right.REPLICA, in -> ifBound(node.shardRequests, in));
     request("SHARED-CHECK", Right.REPLICA, in -> ifBound(node.sharedChecks, in));
     request("SHARED-FILES", Right.REPLICA, in -> ifBound(node.sharedFiles, in));
+    request("SHARED-USERS", Right.ADMIN, in -> ifBound(node.sharedUsers, in));
     request("SHARED", Right.ADMIN, in -> ifBound(node.sharedEdits, in));
     request("GROUP", Right.SENTINEL, orders::group);
     request("LEASE", Right.SENTINEL, this::lease);

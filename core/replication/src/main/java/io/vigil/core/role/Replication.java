@@ -63,6 +63,7 @@ public final class Replication {
   ObjLongConsumer<String> graphRequests;
   BiConsumer<String, String> readReports = (policy, entries) -> {};
   Consumer<Invocation> sharedEdits;
+  Consumer<Invocation> sharedUsers;
   Consumer<Invocation> sharedChecks;
   Consumer<Invocation> sharedFiles;
   private Runnable afterRelease;
@@ -195,10 +196,14 @@ public final class Replication {
     graphRequests = handler;
   }
 
-  /** Binds the handlers of REPLCONF SHARED and SHARED-CHECK, where nodes share state. */
+  /** Binds the handlers of REPLCONF SHARED and its relatives, where nodes share state. */
   public void sharedRequests(
-      Consumer<Invocation> edits, Consumer<Invocation> checks, Consumer<Invocation> files) {
+      Consumer<Invocation> edits,
+      Consumer<Invocation> users,
+      Consumer<Invocation> checks,
+      Consumer<Invocation> files) {
     sharedEdits = edits;
+    sharedUsers = users;
     sharedChecks = checks;
     sharedFiles = files;
   }

@@ -86,19 +86,6 @@ final class FileAgreement {
   void receive(String member, FileValues report) {
     reports.put(member, report);
     hasNewReport = true;
-    state.loads.askMembers(report);
-  }
-
-  /** True if a majority of the members' files have the same entry as this node's. */
-  boolean backsOwn(String entry) {
-    List<String> members = members();
-    String own = state.edits.inFiles.digestOf(entry);
-    long alike =
-        members.stream()
-            .map(reports::get)
-            .filter(report -> report != null && report.digestOf(entry).equals(own))
-            .count();
-    return 2 * alike > members.size();
   }
 
   void forgetReports() {
@@ -120,7 +107,7 @@ final class FileAgreement {
       FileValues after = FileValues.ofEntry(change.name(), change.value());
       List<String> all = FileValues.namesIn(change.name());
       List<String> changed = FileValues.changedBy(change, entries.get(change.name()));
-      for (String name : changed.isEmpty() && source != Source.FILE ? all : changed) {
+      for (String name : changed.isEmpty() ? all : changed) {
         reports.values().forEach(report -> report.held.remove(name));
         // A provisioner that repeats its command must not make new nodes count as older ones.
         boolean repeated =
@@ -216,14 +203,14 @@ final class FileAgreement {
     reports.forEach(
         (member, report) -> {
           String value = report.get(name);
-          if (value != null && (isGroup() || value.equals(state.edits.inFiles.get(name)))) {
+          if (value != null
+              && !report.abstainsOn(name)
+              && (isGroup() || value.equals(state.edits.inFiles.get(name)))) {
             files.add(new FileMerge.File(member, value, report.held.contains(name)));
           }
         });
     LastChange change = LastChange.read(entries, name, running);
-    boolean awaitsNode =
-        isGroup() && members < change.members().size() && state.auth.logins.hasJoiningReplica();
-    return new FileMerge(running, change, base.digestOf(name), files, members, awaitsNode);
+    return new FileMerge(running, change, base.digestOf(name), files, members);
   }
 
   private void apply(Set<String> open, Map<String, FileMerge> merges, MergeBase base) {
@@ -259,11 +246,11 @@ final class FileAgreement {
   private String change(String entry, Map<String, FileMerge> merges, MergeBase base) {
     FileValues next = FileValues.ofEntry(entry, entries.get(entry));
     List<String> taken = new ArrayList<>();
-    Source backing = Source.MAJORITY;
+    boolean disputed = false;
     for (String name : FileValues.namesIn(entry)) {
       FileMerge merge = merges.get(name);
       if (merge.agreed() == null) {
-        backing = Source.FILE;
+        disputed = true;
       } else if (!merge.change().mayBeByCommand()
           || (merge.decide() == Outcome.APPLY && !endsOverlap(name, merge))) {
         next.set(name, merge.agreed());
@@ -274,12 +261,15 @@ final class FileAgreement {
     if (Kind.USER.includes(entry)) {
       record = state.retired.keepingCommands(record);
       if (FileValues.changedBy(record, entries.get(entry)).isEmpty()) {
-        return "they have a retired password, or lack one that a command has added. Use ACL SETUSER"
-            + " or CONFIG SET requirepass.";
+        return "that would undo a command that has disabled the user, or retired or added a"
+            + " password. Use ACL SETUSER or CONFIG SET requirepass.";
       }
     }
-    String objection = state.rules.objection(record, backing);
-    String problem = objection != null ? objection : state.accept(record, Source.MAJORITY);
+    if (disputed && UserParts.parse(record.value()).isOpen()) {
+      return "they disagree about a default user that would need no password.";
+    }
+    String lockout = state.commands.lockoutByFile(record);
+    String problem = lockout != null ? lockout : state.accept(record, Source.MAJORITY);
     if (problem == null) {
       taken.forEach(name -> base.agree(name, next.get(name)));
     }

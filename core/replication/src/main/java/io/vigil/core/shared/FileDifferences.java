@@ -22,7 +22,7 @@ final class FileDifferences {
   private enum Cause {
     /** The file asks for a change that has not taken effect. */
     IGNORED,
-    /** A command or another node's file has changed the value since. */
+    /** A command or the other nodes' files have changed the value since. */
     OVERRIDDEN
   }
 
@@ -46,11 +46,7 @@ final class FileDifferences {
       return;
     }
     FileValues running = FileValues.of(state.entries);
-    // The first group is about to undo what a file has changed on another shard.
-    boolean follows = state.followsFirstGroup.getAsBoolean();
-    state.edits.compareWith(
-        running,
-        name -> follows && LastChange.read(state.entries, name, running.get(name)).isByFile());
+    state.edits.compareWith(running);
     reviewedChanges = state.entries.configChanges;
     reviewedFiles = state.edits.version;
     joinedWithoutBase |=
@@ -58,7 +54,6 @@ final class FileDifferences {
     MergeBase base = MergeBase.read(state.entries, state.agreement.members());
     Set<String> names = running.names();
     names.addAll(state.edits.inFiles.names());
-    names.removeIf(state.proposals::isUnderWay);
     Map<String, Cause> found = new TreeMap<>();
     for (String name : names) {
       String own = state.edits.inFiles.get(name);
@@ -98,7 +93,8 @@ final class FileDifferences {
       String where =
           state.followsFirstGroup.getAsBoolean()
               ? "Only the first group's files count. Make the same change there"
-              : "Make the same change on a majority of the nodes";
+              : "The change waits until a majority of the nodes has restarted with it. Make it"
+                  + " there";
       log.warning(
           "This node's files are not in effect for "
               + ignored
@@ -109,7 +105,9 @@ final class FileDifferences {
     String overridden = describeNew(found, Cause.OVERRIDDEN);
     if (!overridden.isEmpty()) {
       log.notice(
-          "A command or another node's file overrides this node's files for " + overridden + ".");
+          "A command or a majority of the files overrides this node's files for "
+              + overridden
+              + ".");
     }
     if (found.isEmpty() && !causes.isEmpty()) {
       log.notice("The users and settings in effect are now those of this node's files.");

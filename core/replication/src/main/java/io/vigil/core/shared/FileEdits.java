@@ -3,23 +3,20 @@ package io.vigil.core.shared;
 import io.vigil.core.base.SharedRecord;
 import io.vigil.core.config.Durability;
 import io.vigil.core.config.Settings;
-import io.vigil.core.env.Log;
-import io.vigil.core.shared.LastChange.Source;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
 /**
  * Finds the values that were edited in this node's configuration and ACL files since it last read
- * or wrote them. An edit holds on this node from the start, and is found again after a restart
- * until the group has taken it.
+ * or wrote them. An edit changes nothing by itself: it is held until {@link FileAgreement} finds it
+ * in a majority of the files.
  */
 final class FileEdits {
   /** Stands for {@code requirepass}, with its hash as the value. */
@@ -30,10 +27,13 @@ final class FileEdits {
 
   final HeldEdits held;
 
-  /** Is told each edit that begins to wait for a majority, and why. */
-  BiConsumer<SharedRecord, String> onRefusal = (edit, why) -> {};
+  /** The values that another node's ACL LOAD has changed. This node's file may have them by now. */
+  final Set<String> unread = new TreeSet<>();
 
-  /** Grows when the files or the pending edits change. */
+  /** The default user with a new machine's password, until it is published; otherwise null. */
+  SharedRecord keptPassword;
+
+  /** Grows when {@link #inFiles} or {@link #unread} changes. */
   long version;
 
   /** True if CONFIG REWRITE has written the file, which copies requirepass into a user line. */
@@ -51,8 +51,6 @@ final class FileEdits {
   private final NodeFile file;
   private final LiveState live;
   private final Settings settings;
-  private final Log log;
-  private final Map<String, SharedRecord> pending = new LinkedHashMap<>();
 
   /** Digests of the values at the start. */
   private final Map<String, String> atStart = new TreeMap<>();
@@ -63,12 +61,11 @@ final class FileEdits {
   private boolean firstStart;
   private Predicate<String> outlastsRewrite = directive -> false;
 
-  FileEdits(NodeFile file, LiveState live, Settings settings, Log log) {
+  FileEdits(NodeFile file, LiveState live, Settings settings) {
     this.file = file;
     this.held = new HeldEdits(file);
     this.live = live;
     this.settings = settings;
-    this.log = log;
   }
 
   /** Says which directives come from arguments or included files, which a rewrite leaves alone. */
@@ -101,26 +98,18 @@ final class FileEdits {
       atStart.put(name, digest(value));
       boolean followsPassword =
           newPassword && name.equals(LiveState.DEFAULT_USER) && !declaresDefaultUser();
-      if (!first
-          && !name.equals(PASSWORD)
-          && !followsPassword
-          && isEdited(name, value)
-          && !corrects(name, value)) {
-        pending.put(name, new SharedRecord(name, value));
-      } else if (!name.equals(PASSWORD) || !newPassword) {
-        remember(name, value);
+      boolean edited =
+          name.equals(PASSWORD) ? newPassword : !first && !followsPassword && isEdited(name, value);
+      if (edited && !corrects(name, value)) {
+        held.add(name);
       }
+      remember(name, value);
     }
     if (newPassword) {
-      pending.put(PASSWORD, new SharedRecord(PASSWORD, values.get(PASSWORD)));
       live.requirePassword(values.get(PASSWORD));
     }
     noteLiveValues(name -> true);
     preferEditedPassword(newPassword, values.get(PASSWORD));
-    pending.keySet().forEach(name -> held.removeIf(FileValues.namesIn(name)::contains));
-    if (!pending.isEmpty()) {
-      log.notice("Proposing edits of this node's files: " + String.join(", ", pending.keySet()));
-    }
     file.save();
   }
 
@@ -139,7 +128,9 @@ final class FileEdits {
   /** A file that goes back from an ignored value to the agreed one must revert no command. */
   private boolean corrects(String entry, String value) {
     List<String> agreed = file.notes.remove(CORRECTION + entry);
-    FileValues now = FileValues.ofEntry(entry, value);
+    FileValues now =
+        FileValues.ofEntry(
+            entry, entry.equals(PASSWORD) ? (value.isEmpty() ? "nopass" : "#" + value) : value);
     List<String> names = FileValues.namesIn(entry);
     held.removeIf(names::contains);
     return agreed != null
@@ -154,24 +145,21 @@ final class FileEdits {
   }
 
   /**
-   * The group has taken this user from the primary's ACL file. The same line in this node's file is
-   * then no new edit, which would undo the commands that follow.
+   * The group has taken this user from an ACL file. The same line in this node's file is then no
+   * new edit, which would undo the commands that follow.
    */
-  void afterPrimaryLoaded(String user, String rules) {
-    if (settings.aclFile.isSet() && !holds(user)) {
+  void afterGroupLoaded(String user, String rules) {
+    FileValues loaded = FileValues.ofEntry(user, rules);
+    for (String name : FileValues.namesIn(user)) {
+      if (!Objects.equals(inFiles.get(name), loaded.get(name)) && unread.add(name)) {
+        version++;
+      }
+    }
+    if (settings.aclFile.isSet()) {
       String read = file.digests.getOrDefault(user, List.of(digest(null))).get(0);
       file.digests.put(user, List.of(read, digest(rules)));
       file.saveLater();
     }
-  }
-
-  /** The ACL file has been edited to this line, which another node's ACL LOAD waits for. */
-  void confirm(SharedRecord user) {
-    inFiles.put(user.name(), user.value());
-    held.add(user.name());
-    remember(user.name(), user.value());
-    version++;
-    file.saveLater();
   }
 
   boolean isFirstStart() {
@@ -183,8 +171,9 @@ final class FileEdits {
     Map<String, String> values = values(live.users());
     Set<String> names = inFiles.names();
     names.addAll(values.keySet());
+    names.addAll(unread);
     names.remove(PASSWORD);
-    names.stream().filter(entries).forEach(name -> inFiles.put(name, values.get(name)));
+    names.stream().filter(entries).forEach(name -> note(name, values.get(name)));
     // A rewritten file has both requirepass and a line for the default user. If they disagree,
     // only the file's history tells which is meant, so it has no say.
     String passwords = inFiles.get(PASSWORD);
@@ -197,12 +186,15 @@ final class FileEdits {
     version++;
   }
 
+  private void note(String entry, String value) {
+    inFiles.put(entry, value);
+    FileValues.namesIn(entry).forEach(unread::remove);
+  }
+
   /** Forgets the held edits that are in effect now, and differences that are only in spelling. */
-  void compareWith(FileValues running, Predicate<String> isProvisional) {
+  void compareWith(FileValues running) {
     for (String name : inFiles.names()) {
-      if (Kind.USER.includes(name)
-          && !holds(name)
-          && !inFiles.get(name).equals(running.get(name))) {
+      if (Kind.USER.includes(name) && !inFiles.get(name).equals(running.get(name))) {
         FileValues saved = FileValues.ofEntry(name, live.rulesAfterSaving(Kind.USER.id(name)));
         if (inFiles.get(name).equals(saved.get(name))) {
           inFiles.set(name, running.get(name));
@@ -210,8 +202,7 @@ final class FileEdits {
         }
       }
     }
-    Predicate<String> inEffect =
-        name -> Objects.equals(inFiles.get(name), running.get(name)) && !isProvisional.test(name);
+    Predicate<String> inEffect = name -> Objects.equals(inFiles.get(name), running.get(name));
     held.removeIf(inEffect);
     file.notes
         .keySet()
@@ -221,11 +212,11 @@ final class FileEdits {
     file.saveNotes();
   }
 
-  /** Puts the users with which this node stopped into effect, except the edited ones. */
+  /** Puts the users with which this node stopped into effect. */
   void resumeUsers(Map<String, String> noted) {
     Set<String> names = new TreeSet<>(noted.keySet());
     names.addAll(live.users().keySet());
-    names.removeIf(name -> !Kind.USER.includes(name) || holds(name));
+    names.removeIf(name -> !Kind.USER.includes(name));
     names.forEach(name -> live.apply(name, noted.get(name)));
   }
 
@@ -237,28 +228,30 @@ final class FileEdits {
   /** Data that a new machine has been given must not remove the password of its files. */
   void keepPasswordAgainst(String loadedRules) {
     UserParts loaded = UserParts.parse(loadedRules);
-    String own = live.rulesOf(SharedUsers.DEFAULT);
+    UserParts own = UserParts.parse(live.rulesOf(SharedUsers.DEFAULT));
     boolean unsaved = file.notes.remove(OPEN_DATA) != null;
-    if (!(firstStart || unsaved) || restoring || loaded == null || !loaded.isOpen()) {
-      if (unsaved) {
-        file.saveLater();
+    boolean restores = restoring && !settings.aclFile.isSet();
+    if ((firstStart || unsaved)
+        && loaded != null
+        && !own.isOpen()
+        && (restores || loaded.isOpen())) {
+      // A group logs the password at once. Any other server may crash before its first save.
+      if (!settings.vigilGroup.isSet()) {
+        file.notes.put(OPEN_DATA, List.of("yes"));
       }
-      return;
+      boolean onlyPassword = restores || (settings.requirePass.isSet() && !declaresDefaultUser());
+      UserParts kept = onlyPassword ? loaded.with(EnumSet.of(UserParts.Part.PASSWORDS), own) : own;
+      keptPassword = new SharedRecord(LiveState.DEFAULT_USER, kept.rules());
+      live.apply(LiveState.DEFAULT_USER, kept.rules());
+      held.add(onlyPassword ? PASSWORD : LiveState.DEFAULT_USER);
+      version++;
     }
-    // A group logs the password at once. Any other server may crash before its first save.
-    if (!settings.vigilGroup.isSet() && !UserParts.parse(own).isOpen()) {
-      file.notes.put(OPEN_DATA, List.of("yes"));
-    }
-    if (settings.requirePass.isSet() && !declaresDefaultUser()) {
-      restoring = true;
-      pending.put(PASSWORD, new SharedRecord(PASSWORD, live.requiredPassword()));
-      remember(PASSWORD, "");
-    } else if (!UserParts.parse(own).isOpen()) {
-      pending.put(LiveState.DEFAULT_USER, new SharedRecord(LiveState.DEFAULT_USER, own));
-      remember(LiveState.DEFAULT_USER, loadedRules);
-    }
-    version++;
     file.saveLater();
+  }
+
+  /** True if this node's own value of an entry is in effect instead of the shared one. */
+  boolean keeps(String entry) {
+    return keptPassword != null && keptPassword.name().equals(entry);
   }
 
   private boolean declaresDefaultUser() {
@@ -294,78 +287,6 @@ final class FileEdits {
     }
   }
 
-  List<SharedRecord> all() {
-    return List.copyOf(pending.values());
-  }
-
-  /** The pending edits of one entry. */
-  List<SharedRecord> of(String entry) {
-    return all().stream().filter(edit -> entryOf(edit).equals(entry)).toList();
-  }
-
-  /** The entry that an edit changes. */
-  static String entryOf(SharedRecord edit) {
-    return edit.name().equals(PASSWORD) ? LiveState.DEFAULT_USER : edit.name();
-  }
-
-  /** True if an edit of this entry is pending. */
-  boolean holds(String entry) {
-    return pending.containsKey(entry)
-        || (entry.equals(LiveState.DEFAULT_USER) && pending.containsKey(PASSWORD));
-  }
-
-  /** These edits give way to the group's values, until a majority of the files has them. */
-  void hold(List<SharedRecord> edits) {
-    edits.forEach(edit -> held.add(edit.name()));
-    settle(edits);
-  }
-
-  /** The group has taken these edits, or something newer. */
-  void settle(List<SharedRecord> edits) {
-    for (SharedRecord edit : edits) {
-      if (pending.remove(edit.name()) != null) {
-        remember(edit.name(), edit.value());
-        version++;
-      }
-    }
-    file.save();
-  }
-
-  /**
-   * Holds the edits that one node may not make, and applies a pending {@code requirepass} to the
-   * group's default user. True if it has held any.
-   */
-  boolean review(EditRules rules, Source source) {
-    if (restoring && pending.containsKey(PASSWORD)) {
-      return false;
-    }
-    List<SharedRecord> edits = all();
-    for (SharedRecord edit : edits) {
-      String objection = rules.objection(edit, source);
-      if (objection != null) {
-        refuse(edit, objection);
-      } else if (edit.name().equals(PASSWORD)
-          && !pending.containsKey(LiveState.DEFAULT_USER)
-          && rules.entries().apply(LiveState.DEFAULT_USER) != null) {
-        live.apply(LiveState.DEFAULT_USER, rules.rulesAfter(edit));
-      }
-    }
-    return pending.size() < edits.size();
-  }
-
-  void refuse(SharedRecord edit, String why) {
-    onRefusal.accept(edit, why);
-    log.warning("This node's edit of " + FileDifferences.describe(edit.name()) + " waits. " + why);
-    hold(List.of(edit));
-  }
-
-  /** A newer change of {@code entry} wins over its pending edits. */
-  void supersede(String entry) {
-    if (holds(entry)) {
-      settle(of(entry));
-    }
-  }
-
   /** The live values of these entries are about to be written. A crash may leave either file. */
   void beforeWrite(Predicate<String> written) {
     Map<String, String> values = values(live.usersAfterSaving());
@@ -385,8 +306,16 @@ final class FileEdits {
         file.digests.put(name, List.of(digest(values.get(name)), atStart.get(name)));
       }
     }
-    noteLiveValues(name -> written.test(name) && !isSetOutsideFile(name));
+    noteLiveValues(
+        name -> written.test(name) && !isSetOutsideFile(name) && !outlastsFailover(name));
     file.save();
+  }
+
+  /** A Sentinel rewrites the configuration in a failover, which must not stop a rollout. */
+  private boolean outlastsFailover(String entry) {
+    return !settings.vigilGroup.isSet()
+        && !(Kind.USER.includes(entry) && settings.aclFile.isSet())
+        && FileValues.namesIn(entry).stream().anyMatch(held.names()::contains);
   }
 
   private boolean isSetOutsideFile(String name) {
@@ -394,22 +323,19 @@ final class FileEdits {
         && outlastsRewrite.test(Kind.SETTING.includes(name) ? Kind.SETTING.id(name) : name);
   }
 
-  /** ACL LOAD has replaced these live users. Each that differs from the group's is an edit. */
-  void afterUsersRead(Entries entries, Predicate<String> read) {
-    Map<String, String> users = live.users();
-    Set<String> names = new TreeSet<>(entries.names(Kind.USER));
-    names.addAll(names(users, Kind.USER::includes));
-    pending.keySet().stream().filter(Kind.USER::includes).forEach(names::add);
-    names.removeIf(read.negate());
-    for (String name : names) {
+  /**
+   * ACL LOAD has put these users of this node's file into effect; see {@link UserLoads#entriesOf}.
+   */
+  void afterUsersRead(Map<String, String> users) {
+    Set<String> names = inFiles.names();
+    names.addAll(unread);
+    names.addAll(file.digests.keySet());
+    for (String name : UserLoads.entriesOf(users, names)) {
       held.removeIf(FileValues.namesIn(name)::contains);
-      if (holds(name) || !Objects.equals(users.get(name), entries.get(name))) {
-        pending.put(name, new SharedRecord(name, users.get(name)));
-      } else {
-        remember(name, users.get(name));
-      }
+      remember(name, users.get(name));
+      note(name, users.get(name));
     }
-    noteLiveValues(read);
+    version++;
     file.save();
   }
 
@@ -417,7 +343,7 @@ final class FileEdits {
     Set<String> names = new TreeSet<>(values.keySet());
     names.addAll(file.digests.keySet());
     List<String> chosen = new ArrayList<>(names);
-    chosen.removeIf(name -> !written.test(name) || pending.containsKey(name));
+    chosen.removeIf(written.negate());
     return chosen;
   }
 }

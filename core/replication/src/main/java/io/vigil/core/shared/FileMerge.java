@@ -9,15 +9,9 @@ import java.util.List;
  * @param baseDigest null if the files have never agreed
  * @param files those of the members that have reported this value
  * @param members how many nodes the group has
- * @param awaitsNode true while a replaced node has lost its vote and its successor has none yet
  */
 record FileMerge(
-    String running,
-    LastChange change,
-    String baseDigest,
-    List<File> files,
-    int members,
-    boolean awaitsNode) {
+    String running, LastChange change, String baseDigest, List<File> files, int members) {
   /** {@code held} is true if the value is an edit that waits for a majority. */
   record File(String member, String value, boolean held) {}
 
@@ -61,7 +55,7 @@ record FileMerge(
       return Outcome.RECORD;
     }
     if (change.isByFile()) {
-      return filesChanged || (newer > 0 && isInNoFile()) ? Outcome.APPLY : Outcome.KEEP;
+      return filesChanged || isMajority(newer) ? Outcome.APPLY : Outcome.KEEP;
     }
     if (!filesChanged) {
       return Outcome.KEEP;
@@ -71,11 +65,6 @@ record FileMerge(
     }
     // Older files can form a new majority through CONFIG REWRITE, or when other nodes leave.
     return isMajority(supporters.size() - newer) ? Outcome.RECORD : Outcome.KEEP;
-  }
-
-  /** One node's edit is withdrawn by replacing that node, but not by merely losing it. */
-  private boolean isInNoFile() {
-    return files.size() == members && !awaitsNode && filesWith(running).isEmpty();
   }
 
   private List<File> filesWith(String value) {

@@ -2,6 +2,7 @@ package io.vigil.core.shared;
 
 import io.vigil.core.acl.PortableUsers;
 import io.vigil.core.base.SharedRecord;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -21,17 +22,20 @@ import java.util.stream.Stream;
 final class FileValues {
   static final String NO_USER = "-";
 
+  /** In a report: the node abstains on every value that is not an edit. */
+  static final String UNEDITED = "*";
+
   private static final String HELD = "held";
-  private static final String ASKS = "asks";
+  private static final String ABSTAINS = "abstains";
   private static final int DIGEST_DIGITS = 16;
 
   private final Map<String, String> values = new TreeMap<>();
 
-  /** In a node's report: its edits that only a majority of the files may make. */
+  /** In a node's report: its edits that wait for a majority. */
   final Set<String> held = new TreeSet<>();
 
-  /** In a node's report: the users that its ACL LOAD waits for; see {@link UserLoads}. */
-  final Set<String> asked = new TreeSet<>();
+  /** In a node's report: the values that do not count toward a majority. */
+  private final Set<String> abstained = new TreeSet<>();
 
   /** What the group runs. */
   static FileValues of(Entries entries) {
@@ -111,21 +115,20 @@ final class FileValues {
     return new SharedRecord(name, Kind.USER.includes(name) && value.equals(NO_USER) ? null : value);
   }
 
-  /** Identifies all values of an entry. */
-  String digestOf(String entry) {
-    return digest(join(namesIn(entry).stream().map(this::get).map(String::valueOf)));
+  boolean abstainsOn(String name) {
+    return abstained.contains(name) || (abstained.contains(UNEDITED) && !held.contains(name));
   }
 
   static String digest(String value) {
     return value.equals(NO_USER) ? NO_USER : PortableUsers.hash(value).substring(0, DIGEST_DIGITS);
   }
 
-  /** Lines of the form "name value", "held name" and "asks name". */
-  String encode(List<String> heldNames, List<String> askedNames) {
+  /** Lines of the form "name value", "held name" and "abstains name". */
+  String encode(List<String> heldNames, Collection<String> abstainedNames) {
     return Stream.of(
             values.entrySet().stream().map(each -> each.getKey() + " " + each.getValue()),
             heldNames.stream().map(name -> HELD + " " + name),
-            askedNames.stream().map(name -> ASKS + " " + name))
+            abstainedNames.stream().map(name -> ABSTAINS + " " + name))
         .flatMap(lines -> lines)
         .collect(Collectors.joining("\n"));
   }
@@ -139,8 +142,8 @@ final class FileValues {
         return null;
       } else if (fields[0].equals(HELD)) {
         report.held.add(fields[1]);
-      } else if (fields[0].equals(ASKS)) {
-        report.asked.add(fields[1]);
+      } else if (fields[0].equals(ABSTAINS)) {
+        report.abstained.add(fields[1]);
       } else {
         report.values.put(fields[0], fields[1]);
       }

@@ -14,11 +14,9 @@ enum Kind {
   SHARDS("shards:"),
   /** The state of {@code vigil import}. */
   IMPORT("import:"),
-  /** A user, or requirepass, that a node's file has changed lately: when, and which node. */
-  FILE_EDIT("edited:"),
   /** The {@link MergeBase}, and the {@link LastChange} of each user and setting. */
   FILES("files:"),
-  /** A user, and digests of the passwords that it has lost. */
+  /** A user, and digests of the passwords that commands have removed. */
   RETIRED("retired:"),
   /** A script's SHA1 digest and its source. */
   SCRIPT("script:"),

@@ -18,9 +18,9 @@ record LastChange(Source source, List<String> members) {
 
   enum Source {
     COMMAND,
-    /** An edit of one node's file. */
+    /** The password that a new machine has kept against its data, or one node's edit in 0.9.0. */
     FILE,
-    /** ACL LOAD on the primary. */
+    /** ACL LOAD. */
     LOAD,
     /** A majority of the files. */
     MAJORITY,

@@ -55,7 +55,8 @@ final class NodeFile {
                   + path()
                   + ": "
                   + problem
-                  + ". Edits of this node's files since its last start are not proposed.");
+                  + ". Edits of this node's files since its last start count as older than any"
+                  + " command.");
     }
     if (key == null) {
       byte[] random = new byte[KEY_BYTES];

@@ -3,7 +3,6 @@ package io.vigil.core.shared;
 import io.vigil.core.acl.AccessControl;
 import io.vigil.core.acl.PortableUsers;
 import io.vigil.core.acl.User;
-import io.vigil.core.base.Address;
 import io.vigil.core.base.SharedRecord;
 import io.vigil.core.command.common.Services;
 import io.vigil.core.config.Settings;
@@ -102,18 +101,6 @@ final class NodeKeys {
     String holder = entry == null || group != null ? null : accepted.get(entry);
     User user = holder == null ? null : access.user(holder);
     return user != null && user.isEnabled() && user.mayRun("psync") ? user : null;
-  }
-
-  /** The address of the replica that has the key of {@code session}, or else the session's host. */
-  String addressOf(Session session) {
-    String host = Address.hostOf(session.connection().remoteAddress());
-    for (Map.Entry<Session, String> each : presented.entrySet()) {
-      if (each.getValue().equals(presented.get(session))
-          && each.getKey().peer() instanceof Replica replica) {
-        return new Address(host, replica.listeningPort()).toString();
-      }
-    }
-    return host;
   }
 
   /** The entry for the key that the session has presented, or the empty string. */

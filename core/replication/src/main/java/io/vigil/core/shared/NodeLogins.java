@@ -269,15 +269,6 @@ final class NodeLogins {
 
   // ---- on the primary
 
-  /** True if a node replicates without being a member. */
-  boolean hasJoiningReplica() {
-    return logins.keySet().stream()
-        .anyMatch(
-            session ->
-                session.peer() instanceof Replica replica
-                    && !node.isMember(GroupMember.voterId(replica)));
-  }
-
   /** True if a member replicates as this user. */
   boolean hasReplicaAs(String user) {
     return logins.keySet().stream()

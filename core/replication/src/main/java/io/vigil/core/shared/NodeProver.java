@@ -45,7 +45,7 @@ final class NodeProver implements Prover {
 
   /**
    * The user of this node's key while its files introduce another {@code masteruser}, or null. The
-   * node has to log in before it can propose that one.
+   * node has to log in before it can report its files.
    */
   private String formerUser;
 

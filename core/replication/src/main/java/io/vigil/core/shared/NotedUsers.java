@@ -5,22 +5,19 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A copy of the group's users and retired passwords in the node's own file. A restarted node checks
- * logins against it until it has loaded its data, since its configuration may be out of date.
+ * A copy of the group's users in the node's own file. A restarted node checks logins against it
+ * until it has loaded its data, since its configuration may be out of date.
  */
 final class NotedUsers {
   private static final String NOTE = "entry-";
-  private static final List<Kind> KINDS = List.of(Kind.USER, Kind.RETIRED);
 
   private NotedUsers() {}
 
   /** Call while the entries are complete and in effect. The file's next save stores the copy. */
   static void write(NodeFile file, Entries entries) {
     file.notes.keySet().removeIf(name -> name.startsWith(NOTE));
-    for (Kind kind : KINDS) {
-      for (String name : entries.names(kind)) {
-        file.notes.put(NOTE + name, List.of(entries.get(name)));
-      }
+    for (String name : entries.names(Kind.USER)) {
+      file.notes.put(NOTE + name, List.of(entries.get(name)));
     }
   }
 

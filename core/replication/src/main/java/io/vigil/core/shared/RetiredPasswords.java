@@ -11,26 +11,16 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * The passwords that users have lost, so that an old file cannot bring them back.
+ * The passwords that commands have removed, perhaps after a leak. Files cannot bring them back.
  *
  * <pre>
  *   retired:USER   digests, the oldest first, and "off" if a command has disabled the user
  *   retired:       those of deleted users
  * </pre>
- *
- * <p>A digest's suffix says what can restore the password, besides a command:
- *
- * <pre>
- *   ?      any file: one node's file has removed it, perhaps by a typing error
- *   ~      a majority of the files: files have removed it, and the user has been set again since
- *   none   no file: a command has removed it, or 0.6.0 has not recorded the cause
- * </pre>
  */
 record RetiredPasswords(UnaryOperator<String> entries) {
   private static final String DELETED = Kind.RETIRED.entry("");
   private static final String NO_PASSWORD = "nopass";
-  private static final String TENTATIVE = "?";
-  private static final String BY_FILES = "~";
   private static final String DISABLED = "off";
   private static final int PER_USER = 32;
   private static final int OF_DELETED_USERS = 256;
@@ -38,13 +28,6 @@ record RetiredPasswords(UnaryOperator<String> entries) {
 
   /** The records that must accompany these changes, which the entries do not have yet. */
   List<SharedRecord> after(List<SharedRecord> changes, Source source) {
-    boolean byFile = source != Source.COMMAND;
-    String suffix =
-        switch (source) {
-          case FILE -> TENTATIVE;
-          case LOAD, MAJORITY -> BY_FILES;
-          case COMMAND, UNKNOWN -> "";
-        };
     Map<String, List<String>> lists = new TreeMap<>();
     for (SharedRecord change : changes) {
       if (!Kind.USER.includes(change.name())) {
@@ -53,34 +36,26 @@ record RetiredPasswords(UnaryOperator<String> entries) {
       List<String> own = lists.computeIfAbsent(entryFor(change.name()), this::stored);
       List<String> deleted = lists.computeIfAbsent(DELETED, this::stored);
       List<String> valid = digests(change.name(), change.value());
-      boolean wasMarked = own.remove(DISABLED);
-      own.replaceAll(each -> each.replace(TENTATIVE, BY_FILES));
-      own.removeIf(each -> valid.contains(withoutSuffix(each)));
+      own.removeAll(valid);
       deleted.removeAll(valid);
-      current(change.name()).stream()
-          .filter(each -> !valid.contains(each))
-          .forEach(each -> own.add(each + suffix));
-      if (wasMarked && byFile) {
-        // The mark may end here, and a second edit must not undo the command either.
-        own.replaceAll(each -> withoutSuffix(each).replace(TENTATIVE, ""));
+      boolean staysOff =
+          own.remove(DISABLED) && (source == Source.MAJORITY || has(change.value(), DISABLED));
+      if (source == Source.COMMAND) {
+        current(change.name()).stream().filter(each -> !valid.contains(each)).forEach(own::add);
+        staysOff |= has(change.value(), DISABLED) && has(entries.apply(change.name()), "on");
+        if (change.value() == null) {
+          deleted.addAll(own);
+          own.clear();
+        }
       }
-      if (isDisabled(change.value())
-          && (wasMarked || (!byFile && isEnabled(entries.apply(change.name()))))) {
+      if (staysOff) {
         own.add(DISABLED);
-      }
-      if (change.value() == null && !byFile) {
-        own.forEach(each -> deleted.add(withoutSuffix(each)));
-        own.clear();
       }
     }
     return lists.entrySet().stream()
         .filter(each -> !each.getValue().equals(stored(each.getKey())))
         .map(each -> recordOf(each.getKey(), each.getValue()))
         .toList();
-  }
-
-  private static String withoutSuffix(String digest) {
-    return digest.replace(BY_FILES, "");
   }
 
   private static SharedRecord recordOf(String name, List<String> digests) {
@@ -90,28 +65,24 @@ record RetiredPasswords(UnaryOperator<String> entries) {
   }
 
   /**
-   * True if a file's edit would bring back a retired password, a disabled user's password, or
-   * access without one.
-   */
-  boolean isRevivedBy(SharedRecord edit) {
-    return proposed(edit).stream().anyMatch(retired(edit, true)::contains);
-  }
-
-  /**
    * A user's entry without what would undo a command, so that the rest of it, such as a revocation,
    * can take effect. The user's newest password replaces those that a command has removed.
    */
   SharedRecord keepingCommands(SharedRecord entry) {
-    List<String> retired = retired(entry, false);
+    List<String> retired = stored(entryFor(entry.name()));
+    String running = entries.apply(entry.name());
+    if (retired.contains(DISABLED) && has(entry.value(), "on")) {
+      return new SharedRecord(entry.name(), running);
+    }
+    retired.addAll(stored(DELETED));
+    retired.removeAll(current(entry.name()));
     List<String> inFile = words(entry.value()).filter(FileValues::isPassword).toList();
     List<String> kept = new ArrayList<>(inFile);
     if (!kept.removeIf(rule -> retired.containsAll(digests(entry.name(), rule)))) {
       return entry;
     }
-    String running = entries.apply(entry.name());
-    if (running == null
-        || (isDisabled(running) && stored(entryFor(entry.name())).contains(DISABLED))) {
-      return new SharedRecord(entry.name(), running);
+    if (running == null) {
+      return new SharedRecord(entry.name(), null);
     }
     words(running)
         .filter(FileValues::isPassword)
@@ -123,46 +94,6 @@ record RetiredPasswords(UnaryOperator<String> entries) {
     rules.removeAll(inFile);
     rules.addAll(place, kept);
     return new SharedRecord(entry.name(), String.join(" ", rules));
-  }
-
-  private List<String> retired(SharedRecord edit, boolean retiredByFilesToo) {
-    String user = FileEdits.entryOf(edit);
-    List<String> retired = stored(entryFor(user));
-    retired.addAll(stored(DELETED));
-    boolean enables =
-        retired.contains(DISABLED) && isDisabled(entries.apply(user)) && isEnabled(edit.value());
-    if (retiredByFilesToo || enables) {
-      retired.replaceAll(RetiredPasswords::withoutSuffix);
-    }
-    retired.removeAll(current(user)); // A primary of 0.5.0 does not keep the lists.
-    if (enables) {
-      retired.addAll(current(user));
-    }
-    return retired;
-  }
-
-  private static boolean isEnabled(String rules) {
-    return words(rules).anyMatch("on"::equals);
-  }
-
-  static boolean isDisabled(String rules) {
-    return words(rules).anyMatch(DISABLED::equals);
-  }
-
-  /** True if {@code requirepass} has become one of several valid passwords, as in a rotation. */
-  boolean isWithinOverlap(SharedRecord edit) {
-    List<String> valid = current(LiveState.DEFAULT_USER);
-    return edit.name().equals(FileEdits.PASSWORD)
-        && valid.size() > 1
-        && proposed(edit).stream().anyMatch(valid::contains);
-  }
-
-  private static List<String> proposed(SharedRecord edit) {
-    String rules = edit.value();
-    if (edit.name().equals(FileEdits.PASSWORD) && rules != null) {
-      rules = rules.isEmpty() ? NO_PASSWORD : "#" + rules;
-    }
-    return digests(FileEdits.entryOf(edit), rules);
   }
 
   private List<String> current(String user) {
@@ -180,8 +111,14 @@ record RetiredPasswords(UnaryOperator<String> entries) {
     return Kind.RETIRED.entry(Kind.USER.id(user));
   }
 
+  /** Skips the digests with a suffix, by which 0.9.0 noted what files had removed. */
   private List<String> stored(String name) {
-    return new ArrayList<>(words(entries.apply(name)).toList());
+    return new ArrayList<>(
+        words(entries.apply(name)).filter(each -> each.length() <= DIGEST_DIGITS).toList());
+  }
+
+  private static boolean has(String rules, String rule) {
+    return words(rules).anyMatch(rule::equals);
   }
 
   private static Stream<String> words(String text) {

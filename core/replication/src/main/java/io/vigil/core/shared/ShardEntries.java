@@ -115,9 +115,6 @@ public final class ShardEntries {
     for (String name : names) {
       boolean isCopied = COPIED.stream().anyMatch(kind -> kind.includes(name));
       if (isCopied && !Objects.equals(own.get(name), values.get(name))) {
-        if (state.edits.holds(name)) {
-          state.edits.hold(state.edits.of(name));
-        }
         state.live.apply(name, values.get(name));
         records.add(new SharedRecord(name, values.get(name)));
       }

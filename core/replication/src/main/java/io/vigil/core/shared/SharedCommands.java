@@ -203,10 +203,20 @@ final class SharedCommands {
     }
   }
 
-  /** Files reach the nodes one by one, so each member's user counts. */
-  String lockoutByFile(String name, User next) {
+  /** Why the files may not make this change, or null. They reach the nodes one by one. */
+  String lockoutByFile(SharedRecord change) {
+    if (!Kind.USER.includes(change.name())) {
+      return null;
+    }
+    String name = Kind.USER.id(change.name());
     boolean used = state.auth != null && state.auth.keys.hasKeyFor(name);
-    return lockout(name, next, used || name.equals(state.keys.ownUser()));
+    return lockout(name, userAfter(change), used || name.equals(state.keys.ownUser()));
+  }
+
+  private User userAfter(SharedRecord change) {
+    return change.value() == null
+        ? null
+        : services.access().portable().preview(Kind.USER.id(change.name()), change.value());
   }
 
   /**
@@ -254,7 +264,7 @@ final class SharedCommands {
     state.changed(difference(named, new TreeMap<>()));
   }
 
-  /** The primary publishes the file's users, and a replica proposes them. */
+  /** Replaces the group's users, or changes nothing. Only the first group's primary can do that. */
   private void loadUsers(Invocation in, Runnable plain) {
     if (node.role.isReplica() && !state.isInEffect()) {
       onReplica(in, plain);
@@ -264,33 +274,30 @@ final class SharedCommands {
       plain.run(); // It replies with Redis's error.
       return;
     }
-    for (String name : guardedUsers()) {
-      refuseIf(
-          lockout(name, services.access().previewFile(name), name.equals(state.keys.ownUser())));
+    Map<String, String> users = new TreeMap<>();
+    refuseIf(
+        services.access().previewFile((name, rules) -> users.put(Kind.USER.entry(name), rules)));
+    if (node.role.isReplica() || state.followsFirstGroup.getAsBoolean()) {
+      state.loads.send(in, users);
+      return;
     }
-    if (!state.entries.isComplete()) {
-      state.publish(List.of());
-    }
+    List<SharedRecord> changes = checkedChanges(users);
     refuseIf(services.access().loadFile(in.session()));
-    boolean readsDefault = services.access().fileDefinesDefaultUser();
-    state.edits.afterUsersRead(
-        state.entries,
-        name -> Kind.USER.includes(name) && (readsDefault || !name.equals(LiveState.DEFAULT_USER)));
-    state.proposals.startOver();
-    UserLoads.Load load = state.loads.begin(in.session());
-    if (state.followsFirstGroup.getAsBoolean()) {
-      load.awaitFirstGroup();
-      state.edits.hold(state.edits.all());
-    } else if (!node.role.isReplica()) {
-      state.edits.review(state.rules, Source.LOAD);
-      List<SharedRecord> users =
-          state.edits.all().stream().filter(edit -> Kind.USER.includes(edit.name())).toList();
-      state.edits.settle(users);
-      state.publish(users, Source.LOAD);
-      node.gate.wrote();
-    }
+    state.edits.afterUsersRead(users);
+    publishLoaded(changes);
+    in.reply().ok();
+  }
+
+  private List<SharedRecord> checkedChanges(Map<String, String> users) {
+    state.publish(List.of()); // A new group has no entries to compare the users with.
+    List<SharedRecord> changes = state.loads.changesBy(users);
+    changes.forEach(each -> keepNodesConnected(Kind.USER.id(each.name()), userAfter(each)));
+    return changes;
+  }
+
+  private void publishLoaded(List<SharedRecord> changes) {
+    state.changed(changes, Source.LOAD);
     state.match();
-    load.replyOrWait(in.mayBlock());
   }
 
   private void saveUsers(Invocation in, Runnable plain) {
@@ -298,7 +305,13 @@ final class SharedCommands {
         name -> Kind.USER.includes(name) && in.services().access().hasFile();
     state.edits.beforeWrite(written);
     plain.run();
-    state.loads.warnOfOverwritten();
+    List<String> lost =
+        state.edits.held.names().stream().filter(written).map(FileDifferences::describe).toList();
+    if (!lost.isEmpty()) {
+      services
+          .log()
+          .warning("ACL SAVE has overwritten the waiting edit of " + String.join(", ", lost) + ".");
+    }
     state.edits.afterWrite(written);
   }
 
@@ -354,7 +367,7 @@ final class SharedCommands {
     state.changed(records);
   }
 
-  /** A command that repeats one file's value makes it outlast that file. */
+  /** A command that repeats the files' value makes it outlast their older copies. */
   private boolean repeatsEdit(Directive directive) {
     String name = Kind.SETTING.entry(directive.name());
     return directive.isGroupWide()
@@ -518,37 +531,26 @@ final class SharedCommands {
     in.reply().ok();
   }
 
-  /** Handles REPLCONF SHARED. */
-  void takeEdit(Invocation in) {
-    requirePublisher(in);
-    SharedRecord edit = SharedRecord.parse(in.text(2));
-    if (edit == null) {
-      throw CommandError.SYNTAX;
-    }
-    String command = Kind.USER.includes(edit.name()) ? "ACL" : "CONFIG";
-    if (services.table().findTop(Arguments.of(command), 0) == null) {
-      throw new CommandError("NOPERM " + command + " is renamed or disabled");
-    }
-    state.publish(List.of()); // A new group has no entries to compare the edit with.
-    String origin = state.notices.nameOf(in.session());
-    String objection = state.rules.objection(edit, Source.FILE);
-    if (objection == null) {
-      state.notices.around(edit, origin, () -> accept(in, edit));
-    } else {
-      String what = FileDifferences.describe(edit.name());
-      services.log().warning("The edit of " + what + " on " + origin + " waits. " + objection);
-      // After an error, a node of an earlier release would keep the edit in effect.
-      in.reply().integer(state.offset());
-    }
+  /** Handles REPLCONF SHARED, by which 0.9.0 proposes one edit. After ERR, it holds that edit. */
+  void refuseEdit(Invocation in) {
+    in.redact(2);
+    throw new CommandError("ERR One node's files do not change the group");
   }
 
-  private void accept(Invocation in, SharedRecord edit) {
-    String error = state.accept(edit, Source.FILE);
-    if (error != null) {
-      throw new CommandError(error);
+  /** Handles REPLCONF SHARED-USERS, which is ACL LOAD on another node. */
+  void takeUsers(Invocation in) {
+    requirePublisher(in);
+    Map<String, String> users = UserLoads.parse(in.text(2));
+    if (users == null) {
+      throw CommandError.SYNTAX;
     }
-    state.edits.supersede(FileEdits.entryOf(edit));
-    node.gate.wrote();
-    in.reply().integer(state.offset());
+    if (services.table().findTop(Arguments.of("ACL"), 0) == null) {
+      throw new CommandError("NOPERM ACL is renamed or disabled");
+    }
+    requireStateFile(in);
+    List<SharedRecord> changes = checkedChanges(users);
+    publishLoaded(changes);
+    changes.forEach(each -> state.edits.afterGroupLoaded(each.name(), each.value()));
+    in.reply().ok();
   }
 }

@@ -1,6 +1,5 @@
 package io.vigil.core.shared;
 
-import io.vigil.core.acl.PortableUsers;
 import io.vigil.core.acl.User;
 import io.vigil.core.base.Address;
 import io.vigil.core.base.Arguments;
@@ -37,7 +36,7 @@ import java.util.function.Supplier;
  * that share state.
  *
  * <pre>
- *   primary   command or file edit -> LiveState -> records -> Entries, stream, AOF
+ *   primary   command or files -> LiveState -> records -> Entries, stream, AOF
  *   replica   stream -> Entries, AOF -> LiveState
  *   loading   RDB, AOF -> Entries, and when the load ends -> LiveState
  * </pre>
@@ -53,9 +52,7 @@ public final class SharedState implements SharedStore {
   final LiveState live;
   final NodeKeys keys;
   final FileEdits edits;
-  final EditNotices notices;
   final RetiredPasswords retired;
-  final EditRules rules;
   final FileAgreement agreement;
   final Proposals proposals;
   final SharedCommands commands;
@@ -88,9 +85,6 @@ public final class SharedState implements SharedStore {
   private long reviewedChanges;
   private long reviewedFiles;
   private long reviewedMs;
-
-  /** The version of the edits at the last {@link #match}. */
-  private long matchedFiles;
 
   /** Null outside a self-managed group. */
   private RelayRecords relayRecords;
@@ -134,16 +128,13 @@ public final class SharedState implements SharedStore {
         config.settings().vigilGroup.isSet() ? new GroupAuth(file, entries, services, node) : null;
     level = auth == null ? null : new DurabilityLevel(services.env(), node, entries, data);
     keys = new NodeKeys(entries, services, config.settings(), file.key(), auth);
-    edits = new FileEdits(file, live, config.settings(), services.log());
+    edits = new FileEdits(file, live, config.settings());
     importRun = new ImportRun(this, node);
-    notices = new EditNotices(this, services.env(), node);
     proposals = new Proposals(this, services.env(), node, data.stream);
     agreement = new FileAgreement(this, node, services.log());
     differences = new FileDifferences(this, services.log());
-    loads = new UserLoads(this, services, node);
-    edits.onRefusal = loads::refused;
+    loads = new UserLoads(this, node);
     commands = new SharedCommands(this, services, config, node);
-    rules = new EditRules(entries::get, services.access().portable(), commands::lockoutByFile);
     services.sessions().onDeparture(keys::forget);
     node.primary.witnesses.share(() -> forWitness(entries.records()));
     data.loading.onEnd(
@@ -152,13 +143,16 @@ public final class SharedState implements SharedStore {
             edits.keepPasswordAgainst(entries.get(LiveState.DEFAULT_USER));
           }
           match();
-          notices.review();
+          if (auth == null && !data.loading.isPastStart()) {
+            services.env().timers().schedule(0, this::review); // A lone server is its own majority.
+          }
         });
   }
 
   /** The command table's contents, with the commands that touch shared state replaced. */
   public List<CommandSpec> adapt(List<CommandSpec> specs) {
-    node.sharedRequests(commands::takeEdit, commands::check, commands::takeFiles);
+    node.sharedRequests(
+        commands::refuseEdit, commands::takeUsers, commands::check, commands::takeFiles);
     List<CommandSpec> shared = new ArrayList<>(commands.adapt(specs));
     shared.add(importRun.spec());
     return auth == null ? shared : auth.adapt(shared);
@@ -183,7 +177,6 @@ public final class SharedState implements SharedStore {
 
   /** Adds to INFO replication. */
   public void writeInfo(InfoLines out) {
-    notices.writeInfo(out);
     differences.writeInfo(out);
     importRun.writeInfo(out);
   }
@@ -202,7 +195,8 @@ public final class SharedState implements SharedStore {
     User user = services.access().user(name);
     boolean unfit = auth != null && user != null && !(user.isEnabled() && user.mayRun("psync"));
     if (unfit && edits.isEdited(Kind.USER.entry(name), live.rulesOf(name))) {
-      throw new ConfigError(commands.lockoutByFile(name, user));
+      throw new ConfigError(
+          commands.lockoutByFile(new SharedRecord(Kind.USER.entry(name), live.rulesOf(name))));
     }
   }
 
@@ -218,10 +212,8 @@ public final class SharedState implements SharedStore {
     if (auth != null) {
       kept.remove(keys.ownUser()); // The nodes log in with the password of their files.
     }
-    kept.keySet().removeIf(name -> edits.holds(Kind.USER.entry(name)));
     kept.forEach(live::replaceUser);
     if (auth != null && !noted.isEmpty()) {
-      edits.review(new EditRules(noted::get, rules.users(), rules.lockout()), Source.FILE);
       edits.resumeUsers(noted);
     }
     if (level != null) {
@@ -262,21 +254,29 @@ public final class SharedState implements SharedStore {
       auth.tick(isInEffect());
     }
     if (mayPublish()) {
-      publish(notices.expired());
+      publish(List.of());
     } else if (node.role.isReplica()) {
       keys.forgetAbsences();
     }
     if (isIdle()) {
-      if (!pinned && (edits.review(rules, Source.FILE) || matchedFiles != edits.version)) {
-        match();
-      }
+      settleKeptPassword();
       if (!pinned && entries.isComplete() && (mayPublish() || node.replica.isConnected())) {
         differences.review();
       }
-      loads.confirmAsked();
       proposals.step();
       loads.review();
-      notices.review();
+    }
+  }
+
+  /** Only a primary publishes the password that it has kept. A replica's waits for a majority. */
+  private void settleKeptPassword() {
+    SharedRecord kept = edits.keptPassword;
+    if (kept != null && mayPublish()) {
+      edits.keptPassword = null;
+      accept(kept, Source.FILE);
+    } else if (kept != null && node.replica.isConnected()) {
+      edits.keptPassword = null;
+      match();
     }
   }
 
@@ -293,41 +293,35 @@ public final class SharedState implements SharedStore {
         && !services.sessions().exclusive().isActive();
   }
 
-  /** Publishes the changes of a command, which win over pending edits and hold its reply. */
+  /** Publishes the changes of a command, and holds its reply. */
   void changed(List<SharedRecord> records) {
-    records.forEach(record -> edits.supersede(record.name()));
-    publish(records);
+    changed(records, Source.COMMAND);
+  }
+
+  void changed(List<SharedRecord> records, Source source) {
+    if (records.stream().map(SharedRecord::name).anyMatch(edits::keeps)) {
+      edits.keptPassword = null;
+    }
+    publish(records, source);
     node.gate.wrote();
   }
 
-  /** Puts a file's edit into effect and publishes it; returns what is wrong with it, or null. */
+  /**
+   * Puts the files' user or setting into effect and publishes it; returns what is wrong, or null.
+   */
   String accept(SharedRecord edit, Source source) {
     Invariant.check(!node.role.isReplica(), "a replica takes an edit of the shared state");
-    String name = FileEdits.entryOf(edit);
-    String value = edit.value();
-    if (edit.name().equals(FileEdits.PASSWORD) && value != null) {
-      if (!value.isEmpty() && !PortableUsers.isHash(value)) {
-        return "ERR The password must be a hash";
-      }
-      live.requirePassword(value);
-    } else if (Kind.USER.includes(edit.name())) {
-      live.apply(name, value);
-    } else if (Kind.SETTING.includes(name) && value != null) {
-      String error = live.set(Kind.SETTING.id(name), value);
-      if (error != null) {
-        return error;
-      }
-    } else {
-      return "ERR Only users and group-wide settings can be proposed";
-    }
-    List<SharedRecord> records = new ArrayList<>();
+    String name = edit.name();
     if (Kind.USER.includes(name)) {
-      records.add(new SharedRecord(name, live.rulesOf(Kind.USER.id(name))));
-    } else {
-      records.add(new SharedRecord(name, live.settings().get(name)));
+      live.apply(name, edit.value());
+      publish(List.of(new SharedRecord(name, live.rulesOf(Kind.USER.id(name)))), source);
+      return null;
     }
-    publish(records, source);
-    return null;
+    String error = live.set(Kind.SETTING.id(name), edit.value());
+    if (error == null) {
+      publish(List.of(new SharedRecord(name, live.settings().get(name))), source);
+    }
+    return error;
   }
 
   /**
@@ -470,14 +464,10 @@ public final class SharedState implements SharedStore {
       live.flushScripts();
     } else if (Kind.NODE_KEY.includes(record.name()) || Kind.VOTER_KEY.includes(record.name())) {
       keys.refresh();
-    } else if (record.name().equals(UserLoads.QUESTION)) {
-      loads.asked(record.value());
     } else if (LastChange.loadedUser(record) instanceof String user) {
-      edits.afterPrimaryLoaded(user, entries.get(user));
-    } else if (!edits.holds(record.name())) {
+      edits.afterGroupLoaded(user, entries.get(user));
+    } else if (!edits.keeps(record.name())) {
       live.apply(record.name(), record.value());
-    } else if (edits.all().contains(record) && !followsFirstGroup.getAsBoolean()) {
-      edits.settle(List.of(record)); // Proposing it now could undo a later command.
     }
     keep(List.of(record));
   }
@@ -520,10 +510,8 @@ public final class SharedState implements SharedStore {
     if (pinned) {
       return;
     }
-    edits.review(rules, Source.FILE);
-    matchedFiles = edits.version;
-    services.tracking().recallCaches(); // An edit that is dropped may have granted rights.
-    live.match(entries, edits::holds);
+    services.tracking().recallCaches(); // The users that were in effect may have had more rights.
+    live.match(entries, edits::keeps);
     importRun.refresh();
     if (entries.isComplete()) {
       keys.refresh();

@@ -6,7 +6,6 @@ import io.vigil.core.shared.FileMerge.Outcome;
 import io.vigil.core.shared.LastChange.Source;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -31,11 +30,12 @@ class FileMergeTest {
           files rewritten before a command      | b    | COMMAND  | a    | c c a       |             | RECORD
           one copy of such a file               | b    | COMMAND  | a    | c a         | c           | KEEP
           a difference from before the upgrade  | b    | UNKNOWN  | a    |             | a a a       | KEEP
-          one edited file                       | b    | FILE     | a    | b a         | a           | KEEP
-          the edited node is down               | b    | FILE     | a    | a           | a           | KEEP
-          the edited node is removed            | b    | FILE     | a    | a a a       |             | KEEP
-          the edited node is replaced           | b    | FILE     | a    | a a         | a           | APPLY
-          a new majority outvotes an edit       | b    | FILE     | a    | b c c       |             | APPLY
+          one edited file                       | a    |          | a    | a a         | b           | KEEP
+          one node's ACL LOAD                   | b    | LOAD     | a    | b a a       |             | KEEP
+          that node is replaced                 | b    | LOAD     | a    | a a         | a           | KEEP
+          most nodes are replaced               | b    | LOAD     | a    | b           | a a         | APPLY
+          an edit that 0.9.0 has taken          | b    | FILE     | a    | b a a       |             | KEEP
+          a new majority outvotes that edit     | b    | FILE     | a    | b c c       |             | APPLY
           all files have moved on               | b    | FILE     | b    | a a a       |             | APPLY
           a rollback of two machines in three   | b    | MAJORITY | b    | b a         | a           | APPLY
           """)
@@ -52,7 +52,7 @@ class FileMergeTest {
     LastChange change = source == null ? LastChange.NONE : new LastChange(source, List.of("older"));
     String digest = base == null ? null : FileValues.digest(base);
 
-    assertThat(new FileMerge(running, change, digest, files, 3, false).decide())
+    assertThat(new FileMerge(running, change, digest, files, 3).decide())
         .as(name)
         .isEqualTo(expected);
   }
@@ -64,7 +64,7 @@ class FileMergeTest {
     files.add(new FileMerge.File("older", "a", true));
     LastChange change = new LastChange(Source.FILE, List.of("older"));
 
-    assertThat(new FileMerge("b", change, FileValues.digest("a"), files, members, false).decide())
+    assertThat(new FileMerge("b", change, FileValues.digest("a"), files, members).decide())
         .isEqualTo(expected);
   }
 
@@ -76,18 +76,8 @@ class FileMergeTest {
     files.add(new FileMerge.File("older", "a", secondIsEdited));
     LastChange change = new LastChange(Source.COMMAND, List.of("older"));
 
-    assertThat(new FileMerge("b", change, FileValues.digest("a"), files, 3, false).decide())
+    assertThat(new FileMerge("b", change, FileValues.digest("a"), files, 3).decide())
         .isEqualTo(expected);
-  }
-
-  @Test
-  void anEditStaysWhileItsNodesSuccessorJoins() {
-    LastChange edit = new LastChange(Source.FILE, List.of("older"));
-
-    assertThat(
-            new FileMerge("b", edit, FileValues.digest("a"), files("newer", "a a"), 2, true)
-                .decide())
-        .isEqualTo(Outcome.KEEP);
   }
 
   private static List<FileMerge.File> files(String member, String values) {

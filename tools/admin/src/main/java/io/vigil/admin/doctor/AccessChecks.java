@@ -23,7 +23,6 @@ import java.util.stream.Stream;
  */
 record AccessChecks(Group group, Report report) {
   private static final Pattern SENTINEL_LINK = Pattern.compile("sentinel-\\w{8}-(cmd|pubsub)");
-  private static final String FILE_EDIT = "vigil_file_edit";
   private static final List<String> REPLICATION = List.of("PSYNC ? -1", "REPLCONF");
   private static final List<String> MONITORING =
       List.of(
@@ -47,38 +46,10 @@ record AccessChecks(Group group, Report report) {
         }
       }
     }
-    fileEdits();
     new FileChecks(group, report).run();
     // CLIENT LIST has no bound on its size, and the console's doctor runs in a node's heap.
     if (!group.watches().isEmpty() && !report.isForConsole()) {
       sentinelUsers().forEach(user -> group.nodes().forEach(node -> sentinelRights(node, user)));
-    }
-  }
-
-  /** Every node has the same notices, so the first that has any speaks for all. */
-  private void fileEdits() {
-    for (Member node : group.nodes()) {
-      for (int i = 0; node.info.has(FILE_EDIT + i); i++) {
-        InfoFields edit = node.info.parts(FILE_EDIT + i);
-        String users = edit.number("users") + (edit.number("users") == 1 ? " user" : " users");
-        String password = edit.number("users") == 0 ? "the password" : "the password and " + users;
-        report.warning(
-            Check.FILE_EDIT,
-            group.nodesAndWitnesses().stream()
-                .filter(each -> each.toString().equals(edit.text("node")))
-                .findFirst()
-                .orElse(node),
-            "The configuration of the node "
-                + edit.text("node")
-                + " changed "
-                + (edit.is("password", "1") ? password : users)
-                + " on all nodes, "
-                + edit.number("age") / 60
-                + " min ago.");
-      }
-      if (node.info.has(FILE_EDIT + 0)) {
-        return;
-      }
     }
   }
 

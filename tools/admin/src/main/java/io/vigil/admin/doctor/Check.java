@@ -140,9 +140,6 @@ enum Check {
           + " CONSISTENCY SWITCH <standby> FORCE on a standby node; see docs/sites.md."),
   STALE_PASSWORD(
       "Put the current requirepass or masterauth into its configuration, and restart it."),
-  FILE_EDIT(
-      "If that was intended, update the applications and the other nodes' files. Otherwise correct"
-          + " this node's file and restart it."),
   FILE_IGNORED(
       "Make the same change in a majority of the files (with shards, the first group's), or with"
           + " CONFIG SET or ACL SETUSER. If most files have it already, only such a command helps."

@@ -34,7 +34,7 @@ record FileChecks(Group group, Report report) {
     overridden.forEach(
         (names, nodes) ->
             report.note(
-                "A command or another node's file overrides the files of "
+                "A command or a majority of the files overrides the files of "
                     + String.join(", ", nodes)
                     + " for "
                     + names
