@@ -11,7 +11,7 @@ from functools import partial
 from typing import NamedTuple
 
 from comparison import PORT, Build, Load, Row, load, medians, start, wait_until
-from consistency import await_info, make_strong
+from consistency import await_info
 from servers import Server
 
 KEYS = 100_000
@@ -39,15 +39,11 @@ def self_managed(cleanup: ExitStack, build: Build, port: int) -> Group:
 
 
 def replicated(cleanup: ExitStack, build: Build, port: int) -> Group:
-    """Release 0.2.0 has no vigil-group, but the same strong mode."""
     nodes = [start(cleanup, build, port, *DURABLE)]
     nodes += [start(cleanup, build, port + index, *DURABLE, "--replicaof", "127.0.0.1", port) for index in (1, 2)]
     for replica in nodes[1:]:
         await_info(replica, "master_link_status", "up")
-    if build.name == "Valkey":
-        return Group("waitaof", port)
-    make_strong(nodes)
-    return Group("set", port)
+    return Group("waitaof", port)
 
 
 def leads(port: int) -> bool:
@@ -81,7 +77,7 @@ def write(group: Group, clients: int, seconds: float) -> Load:
 def durable_rows(args: argparse.Namespace) -> Iterator[Row]:
     with ExitStack() as cleanup:
         groups = {
-            build.name: (self_managed if build.name == "vigil" else replicated)(cleanup, build, PORT + 3 * index)
+            build.name: (replicated if build.name == "Valkey" else self_managed)(cleanup, build, PORT + 3 * index)
             for index, build in enumerate(args.builds)
         }
         groups["etcd"] = etcd(cleanup, args.etcd, PORT + 10)

@@ -6,7 +6,7 @@ import java.util.Base64;
 
 /**
  * A piece of a value's state that Redis 7's commands and RDB format cannot express, in forms that
- * other servers and older releases ignore. It concerns a key of the selected database, whose type
+ * other servers ignore. It concerns a key of the selected database, whose type
  * defines the content.
  *
  * <pre>

@@ -110,7 +110,7 @@ class AccessControlClientIT {
     String before = node.call("ACL", "LIST");
     assertThat(node.call("ACL", "SAVE")).isEqualTo("OK");
     assertThat(Files.readString(directory.resolve("users.acl")))
-        .contains("user app on #")
+        .contains("user app on sanitize-payload #")
         .doesNotContain("secret");
     node.kill();
     node = node.startAgain();
