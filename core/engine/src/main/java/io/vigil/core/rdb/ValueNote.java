@@ -6,8 +6,7 @@ import java.util.Base64;
 
 /**
  * A piece of a value's state that Redis 7's commands and RDB format cannot express, in forms that
- * other servers ignore. It concerns a key of the selected database, whose type
- * defines the content.
+ * other servers ignore. It concerns a key of the selected database, whose type defines the content.
  *
  * <pre>
  *   RDB              the auxiliary field vigil-note, with "KEY CONTENT" in Base64, after the value

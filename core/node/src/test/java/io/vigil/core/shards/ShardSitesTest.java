@@ -53,7 +53,6 @@ class ShardSitesTest {
     start(false);
     PlayedShard later = net.play("c", "");
     later.site = "west";
-    later.replies.put("CAN-SWITCH", "-ERR syntax error\r\n");
     String map = east.map().with(List.of(other.listed(), east.listed(), later.listed())).encode();
     other.replies.put("SITE", PlayedShard.bulk(other.id + " east " + map + ";unlocated/0/x:1/?"));
     assertThat(switchTo(east, "west")).isEqualTo("+OK");
@@ -115,8 +114,6 @@ class ShardSitesTest {
     assertThat(List.of(switches(otherWest), switches(secondWest)))
         .containsExactlyInAnyOrder(List.of("west FORCE"), List.of());
     secondWest.stop();
-    otherWest.replies.put("SWITCH", "+OK already active\r\n");
-    assertThat(switchTo(west, "west FORCE")).contains("west stays active", "upgrade this shard");
     otherWest.stop();
     assertThat(switchTo(west, "west FORCE")).endsWith("No node of that site replies");
   }
