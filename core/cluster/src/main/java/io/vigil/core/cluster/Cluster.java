@@ -1,5 +1,6 @@
 package io.vigil.core.cluster;
 
+import io.vigil.core.base.Address;
 import io.vigil.core.base.KeySlot;
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.Rng;
@@ -222,7 +223,8 @@ public final class Cluster implements DebugCommands.Bus {
   public void restoreRole() {
     ClusterNode primary = map.myself().primary();
     if (primary != null && !primary.address().host().isEmpty()) {
-      server.resume(primary.address().host(), primary.address().port());
+      Address link = primary.address().forReplication(context.settings());
+      server.resume(link.host(), link.port());
     }
   }
 

@@ -41,8 +41,12 @@ public final class ClusterStatus implements DeploymentStatus {
         .sorted(
             Comparator.comparing((ClusterNode node) -> node != self)
                 .thenComparing(node -> !node.shardId().equals(self.shardId())))
-        .map(node -> node.address().client())
+        .map(this::linkAddress)
         .toList();
+  }
+
+  private Address linkAddress(ClusterNode node) {
+    return node.address().forReplication(cluster.context.settings());
   }
 
   /** CLUSTER NODES with the {@link #addresses}: those for clients may be unreachable from here. */
@@ -57,7 +61,7 @@ public final class ClusterStatus implements DeploymentStatus {
             .lines()
             .toList()) {
       String[] fields = line.split(" ", 3);
-      text.append(fields[0]).append(' ').append(cluster.map.find(fields[0]).address().client());
+      text.append(fields[0]).append(' ').append(linkAddress(cluster.map.find(fields[0])));
       text.append(' ').append(fields[2]).append('\n');
     }
     return text.toString();
@@ -96,7 +100,7 @@ public final class ClusterStatus implements DeploymentStatus {
       out.put("link", info.replicas().isEmpty() ? "down" : null);
       for (InfoFields replica : info.replicas()) {
         if (replica.is("ip", node.address().host())
-            && replica.number("port") == node.address().port()) {
+            && replica.number("port") == linkAddress(node).port()) {
           NodeStatus.describeReplica(out, info, replica);
         }
       }

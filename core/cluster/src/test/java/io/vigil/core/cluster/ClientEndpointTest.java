@@ -9,8 +9,20 @@ import io.vigil.core.cluster.topology.ClusterMap;
 import io.vigil.core.cluster.topology.ClusterNode;
 import io.vigil.core.cluster.topology.NodesText;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ClientEndpointTest {
+  @ParameterizedTest
+  @CsvSource({"no, no, 7000", "no, yes, 7443", "yes, no, 7443", "yes, yes, 7000"})
+  void aReplicaDialsThePortThatSuitsTlsReplication(String bus, String replication, int port) {
+    TestNet net = new TestNet();
+    // The port with the transport of the bus is always 7000.
+    String[] ports = bus.equals("yes") ? new String[] {"7443", "7000"} : new String[] {"7000", "7443"};
+    net.form(1, 1, "port", ports[0], "tls-port", ports[1], "tls-cluster", bus, "tls-replication", replication);
+    assertThat(net.members.get(1).followed).isEqualTo(net.members.get(0).host + ":" + port);
+  }
+
   @Test
   void clientAddressesSpreadAndAreSaved() throws Exception {
     TestNet net = new TestNet();

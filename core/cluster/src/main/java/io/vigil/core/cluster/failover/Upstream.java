@@ -45,7 +45,8 @@ final class Upstream {
   }
 
   private boolean follows(NodeAddress address) {
-    return (address.host() + ":" + address.port()).equals(server.followed());
+    Address link = address.forReplication(context.settings());
+    return (link.host() + ":" + link.port()).equals(server.followed());
   }
 
   /** Applies any change of the source, of its address or of the fence. */
@@ -58,7 +59,8 @@ final class Upstream {
       peerHost = null;
       pendingSync = null;
       suspended = false;
-      server.follow(source.address().host(), source.address().port());
+      Address link = source.address().forReplication(context.settings());
+      server.follow(link.host(), link.port());
     }
     boolean catchingUp = failover.fencing.catchUpSource() != null && follows(source.address());
     boolean fenced = failover.fence.isActive() && !catchingUp;
@@ -86,7 +88,9 @@ final class Upstream {
     }
     busReconnected |= !node.isConnected();
     wrongHost = peerHost != null && !peerHost.equals(link.remoteHost());
-    boolean samePort = header.address().port() == node.address().port();
+    boolean samePort =
+        header.address().forReplication(context.settings()).port()
+            == node.address().forReplication(context.settings()).port();
     if (pendingSync != null && !wrongHost && samePort && follows(node.address())) {
       Runnable sync = pendingSync;
       pendingSync = null;

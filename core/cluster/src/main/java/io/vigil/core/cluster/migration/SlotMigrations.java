@@ -31,7 +31,10 @@ public final class SlotMigrations extends SlotMoves {
     openSlots.exporting(slots);
     give(
         slots,
-        new MigrationSite.Target(target.id(), target.address().client(), target::dataReceivedMs),
+        new MigrationSite.Target(
+            target.id(),
+            target.address().forReplication(context.settings()),
+            target::dataReceivedMs),
         policy.exportHandoff(standard));
   }
 

@@ -76,7 +76,7 @@ public final class ShardManager implements Manager {
                 node != map.myself()
                     && (mayBelong(node) || shard.isNamedVoter(node))
                     && !node.lastKnownAddress().host().isEmpty())
-        .map(StrongShard::endpoint)
+        .map(shard::endpoint)
         .toList();
   }
 
@@ -130,7 +130,7 @@ public final class ShardManager implements Manager {
 
   @Override
   public Address ownAddress() {
-    return StrongShard.endpoint(map.myself());
+    return shard.endpoint(map.myself());
   }
 
   @Override

@@ -189,8 +189,8 @@ public final class StrongShard implements OwnershipPolicy, LedgerKeeper {
     }
   }
 
-  static Address endpoint(ClusterNode node) {
-    return node.lastKnownAddress().client();
+  Address endpoint(ClusterNode node) {
+    return node.lastKnownAddress().forReplication(context.settings());
   }
 
   /** Ids that nodes.conf lacks are empty until gossip brings them. */

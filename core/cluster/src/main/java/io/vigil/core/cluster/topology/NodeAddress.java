@@ -1,6 +1,7 @@
 package io.vigil.core.cluster.topology;
 
 import io.vigil.core.base.Address;
+import io.vigil.core.config.Settings;
 
 /**
  * Where a node is reached.
@@ -26,6 +27,15 @@ public record NodeAddress(Address client, int otherPort, int busPort) {
 
   public int port() {
     return client.port();
+  }
+
+  /**
+   * The address for replication and slot migration, whose transport may differ from that of the
+   * bus. With only one known port, it has that one.
+   */
+  public Address forReplication(Settings settings) {
+    boolean differs = settings.tlsReplication.get() != settings.tlsCluster.get();
+    return differs && otherPort != 0 ? new Address(host(), otherPort) : client;
   }
 
   public NodeAddress withHost(String other) {
