@@ -79,6 +79,26 @@ class ProxyTest implements GroupFixture {
   }
 
   @Test
+  void beforeAuthItTakesOnlySmallRequestsWhileThereIsAPassword() {
+    SimMachine proxy = proxyFor(group.nodes());
+    String large = "x".repeat(20_000);
+    scenario.run(300);
+    primary.require("CONFIG", "SET", "requirepass", "secret");
+    scenario.run(1_500);
+    assertThat(new RawClient(scenario, proxy).write("*3\r\n$3\r\nSET\r\n$20000\r\n").read(100))
+        .isEqualTo("-ERR Protocol error: unauthenticated bulk length");
+    assertThat(new RawClient(scenario, proxy).write("*11\r\n").read(100))
+        .isEqualTo("-ERR Protocol error: unauthenticated multibulk length");
+    assertThat(new RawClient(scenario, proxy).call("AUTH wrong", "SET k " + large))
+        .matches("-WRONGPASS.* -ERR Protocol error: unauthenticated bulk length");
+    RawClient client = new RawClient(scenario, proxy);
+    assertThat(client.call("AUTH secret", "SET k " + large)).isEqualTo("+OK +OK");
+    new RawClient(scenario, primary).call("AUTH secret", "ACL SETUSER default nopass");
+    scenario.run(1_500);
+    assertThat(new RawClient(scenario, proxy).call("SET k " + large)).isEqualTo("+OK");
+  }
+
+  @Test
   void itLearnsTheOtherNodesFromOneReplica() {
     replicas.getLast().kill();
     RawClient client = new RawClient(scenario, proxyFor(replicas));
@@ -104,7 +124,10 @@ class ProxyTest implements GroupFixture {
     assertThat(client.call("AUTH secret", "INCR n")).isEqualTo("+OK :1");
     RawClient watcher = new RawClient(scenario, replicas.getFirst());
     assertThat(watcher.write(RawClient.encode("AUTH", "vigil relay", "watch")).read(100))
-        .endsWith(this instanceof Routed ? ":0 *0 :0 *6 $7 0-16383 :0 $0  :1 *0 :0" : ":0 *0");
+        .endsWith(
+            this instanceof Routed
+                ? ":0 *0 :0 *6 $7 0-16383 :0 $0  :1 *0 :0 :0 :-1 :1"
+                : ":0 *0 :0 *0 :0 :-1 :1");
   }
 
   @Test

@@ -8,7 +8,10 @@ import io.vigil.core.base.Arguments;
  */
 public interface Identity {
   /** Links, loaders and nodes without access control lists: all is allowed. */
-  Identity ANYTHING = new Unbounded();
+  Identity ANYTHING = new Unbounded(true);
+
+  /** A proxy's default user while the primary, which checks all rights, asks for a password. */
+  Identity ANYTHING_AFTER_LOGIN = new Unbounded(false);
 
   /** The name of the user, one character per byte. */
   String name();
@@ -46,7 +49,11 @@ public interface Identity {
 
   /** Allowed everything. */
   final class Unbounded implements Identity {
-    private Unbounded() {}
+    private final boolean isOpen;
+
+    private Unbounded(boolean isOpen) {
+      this.isOpen = isOpen;
+    }
 
     @Override
     public String name() {
@@ -60,7 +67,7 @@ public interface Identity {
 
     @Override
     public boolean hasNoPassword() {
-      return true;
+      return isOpen;
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.vigil.core.relay.NodeReport;
 import io.vigil.core.session.Attachment;
 import io.vigil.core.session.Session;
 import io.vigil.core.spec.CommandError;
+import io.vigil.core.spec.Identity;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -85,7 +86,7 @@ final class Watchers {
         return;
       }
       boolean open = settings.vigilGroupOpenDiscovery.get() || !session.needsAuthentication();
-
+      Identity anybody = node.sessions.defaultIdentity();
       NodeReport report =
           new NodeReport(
               node.groupHash(),
@@ -96,7 +97,8 @@ final class Watchers {
               node.lossEpoch(),
               node.group.sites().own().isEmpty()
                   ? NodeReport.NO_SITE
-                  : node.group.sites().promised());
+                  : node.group.sites().promised(),
+              !anybody.hasNoPassword() || !anybody.isEnabled());
       report.write(session.pushWriter());
       session.connection().whileBusy(report.encodeAsBusy());
       session.connection().flush();

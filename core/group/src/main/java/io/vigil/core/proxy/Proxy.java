@@ -75,6 +75,21 @@ public final class Proxy implements Relay.Site, Router.Home {
     sessions.runner(relay);
     directory = new Directory(dialer, nodes);
     directory.onChange(this::changed);
+    directory.onLoginRule(this::requireLogin);
+  }
+
+  /** Like a node, the proxy keeps only small requests of a client that has yet to authenticate. */
+  private void requireLogin(boolean required) {
+    Identity anybody = required ? Identity.ANYTHING_AFTER_LOGIN : Identity.ANYTHING;
+    if (anybody != sessions.defaultIdentity()) {
+      sessions.defaultIdentity(anybody);
+      sessions.forEach(
+          session -> {
+            if (session.attachment() == null && session.client() == null) {
+              session.becomeDefault(); // The primary has not seen it yet.
+            }
+          });
+    }
   }
 
   private void changed() {

@@ -21,6 +21,8 @@ import java.util.TreeMap;
  * @param lossEpoch see {@link Welcome#lossEpoch}; 0 in those repetitions
  * @param promised the epoch that a node with {@code vigil-group-site} has promised; {@link
  *     #NO_SITE} for other nodes, and in those repetitions
+ * @param needsLogin true if a new client must authenticate; false in those repetitions, and in
+ *     release 0.9.0
  */
 public record NodeReport(
     String group,
@@ -29,7 +31,8 @@ public record NodeReport(
     boolean busy,
     Sharding sharding,
     long lossEpoch,
-    long promised) {
+    long promised,
+    boolean needsLogin) {
   public static final String REQUEST = "watch";
   public static final long NO_SITE = -1;
 
@@ -101,12 +104,12 @@ public record NodeReport(
                 sharding.first,
                 sharding.promotions,
                 sharding.splitsMset);
-    return new NodeReport(group, epoch, nodes, busy, rest, lossEpoch, promised);
+    return new NodeReport(group, epoch, nodes, busy, rest, lossEpoch, promised, needsLogin);
   }
 
   public void write(ReplyWriter out) {
-    boolean hasEpochs = lossEpoch > 0 || promised != NO_SITE;
-    out.array(hasEpochs ? 7 : sharding == null ? 3 : 5);
+    boolean hasEpochs = lossEpoch > 0 || promised != NO_SITE || needsLogin;
+    out.array(needsLogin ? 8 : hasEpochs ? 7 : sharding == null ? 3 : 5);
     out.bulk(group);
     out.integer(epoch);
     out.array(nodes.size());
@@ -132,6 +135,9 @@ public record NodeReport(
     if (hasEpochs) {
       out.integer(lossEpoch);
       out.integer(promised);
+    }
+    if (needsLogin) {
+      out.integer(1);
     }
   }
 
@@ -171,6 +177,8 @@ public record NodeReport(
         fields.size() > 5 && fields.get(5) instanceof Reply.Int loss ? loss.value() : 0;
     long promised =
         fields.size() > 6 && fields.get(6) instanceof Reply.Int promise ? promise.value() : NO_SITE;
-    return new NodeReport(group.text(), epoch.value(), nodes, busy, sharding, lossEpoch, promised);
+    boolean needsLogin = fields.size() > 7 && fields.get(7).equals(new Reply.Int(1));
+    return new NodeReport(
+        group.text(), epoch.value(), nodes, busy, sharding, lossEpoch, promised, needsLogin);
   }
 }

@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * The shards, their primaries and their slots, as the nodes report them. All of it is a hint: a
@@ -28,6 +29,8 @@ public final class Directory {
 
   /** The map that a node has last sent, parsed once for all nodes. */
   private ShardMap reportedMap;
+
+  private Consumer<Boolean> loginListener = unused -> {};
 
   private String reportedText = "";
   private boolean sharded;
@@ -143,11 +146,19 @@ public final class Directory {
     return shard;
   }
 
+  /** Sets what learns from each report whether a new client must authenticate. */
+  public void onLoginRule(Consumer<Boolean> listener) {
+    loginListener = listener;
+  }
+
   private void heard(KnownShard shard, Address from, NodeReport report) {
     NodeReport.Sharding news = report.sharding();
     boolean isPrimary = from.equals(shard.finder.primary());
     if (isPrimary && shard == first() && !report.busy()) {
       groupWithoutLine = news == null ? report.group() : null;
+    }
+    if (shard == first() && !report.busy() && (isPrimary || shard.primary() == null)) {
+      loginListener.accept(report.needsLogin());
     }
     if (news == null) {
       if (isPrimary && !report.busy() && map != null && report.group().equals(first().id())) {

@@ -236,7 +236,8 @@ class WireFormatTest {
             null,
             new NodeReport.Sharding(
                 "0-9", 7, "map", epoch == 0, Map.of("a", 1L, "b", 2L), lossEpoch == 0))) {
-      NodeReport sent = new NodeReport("g", epoch, NODES, false, sharding, lossEpoch, promised);
+      NodeReport sent =
+          new NodeReport("g", epoch, NODES, false, sharding, lossEpoch, promised, false);
       OutputBuffer output = new OutputBuffer();
       sent.write(new ReplyWriter(output));
       byte[] bytes = new byte[(int) output.pendingBytes()];
@@ -244,7 +245,7 @@ class WireFormatTest {
       assertThat(report(bytes)).isEqualTo(sent);
       assertThat(sent.leads()).isEqualTo(epoch == 1);
       assertThat(report(sent.encodeAsBusy()))
-          .isEqualTo(new NodeReport("g", epoch, NODES, true, null, 0, NodeReport.NO_SITE));
+          .isEqualTo(new NodeReport("g", epoch, NODES, true, null, 0, NodeReport.NO_SITE, false));
       assertThat(sent.withoutClaims().sharding())
           .isEqualTo(
               sharding == null
@@ -276,7 +277,7 @@ class WireFormatTest {
         List.of(
             "*7 $1 g :1 *0 +x " + sharding + " +x +x", "*6 $1 g :1 *0 :2 " + sharding + " :0")) {
       assertThat(report(reply))
-          .isEqualTo(new NodeReport("g", 1, List.of(), false, null, 0, NodeReport.NO_SITE));
+          .isEqualTo(new NodeReport("g", 1, List.of(), false, null, 0, NodeReport.NO_SITE, false));
     }
   }
 
