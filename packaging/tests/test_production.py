@@ -71,6 +71,7 @@ class ProductionTest(InstallTest):
         self.type("promtool query instant http://127.0.0.1:9090 'ALERTS or vector(0)'", "{} => 0 @[...]")
         self.follow("docs/production.md#rehearse-a-failure")
         self.follow("docs/production.md#rehearse-a-restore")
+        self.type("ssh app1 python3 < visit.py", "1")
         _, certificates = blocks("docs/production.md#create-the-passwords-and-certificates")
         self.paste(certificates)
         self.follow("docs/security.md#renew-a-certificate")

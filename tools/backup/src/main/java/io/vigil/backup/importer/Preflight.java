@@ -58,9 +58,13 @@ final class Preflight {
           new SourceRights(side, primary, findings, report).check(request.scans(), watches));
     }
     checkTarget(used);
+    SettingDifferences.report(
+        side, primaries.stream().map(Primary::address).toList(), target.side, report);
     Users users = new Users(side, target, report);
     if (request.withUsers()) {
       findings.check(() -> users.check(findings));
+    } else if (request.checksOnly()) {
+      users.reportNamesakes();
     }
     sayNotCopied(request.withUsers() ? "" : "users" + users.names() + ", ");
   }

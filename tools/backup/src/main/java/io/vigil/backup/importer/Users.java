@@ -1,5 +1,6 @@
 package io.vigil.backup.importer;
 
+import io.vigil.admin.client.Address;
 import io.vigil.admin.discovery.Primary;
 import io.vigil.backup.restore.SharedTarget;
 import io.vigil.core.resp.Reply;
@@ -10,17 +11,39 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 
 /** The source's ACL users. They go to the target by the rules of a restore. */
 record Users(Side source, Target target, Report report) {
   /** Their names, in parentheses; empty if the source does not tell them. */
   String names() throws IOException {
-    List<Reply> users =
-        source.call(source.primaries().getFirst().address(), "ACL", "USERS").elements();
-    return users.isEmpty()
-        ? ""
-        : users.stream().map(Reply::utf8).collect(Collectors.joining(", ", " (", ")"));
+    List<String> users = names(source);
+    return users.isEmpty() ? "" : " (" + String.join(", ", users) + ")";
+  }
+
+  private static List<String> names(Side side) throws IOException {
+    return side.call(side.primaries().getFirst().address(), "ACL", "USERS").elements().stream()
+        .map(Reply::utf8)
+        .toList();
+  }
+
+  /** Names the target's users that {@code --with users} would replace. */
+  void reportNamesakes() throws IOException {
+    Set<String> common = new TreeSet<>(names(source));
+    common.retainAll(names(target.side));
+    common.remove("default");
+    Address primary = target.side.primaries().getFirst().address();
+    // Like a restore, it keeps its own user and that of the nodes.
+    common.remove(target.side.call(primary, "ACL", "WHOAMI").asText());
+    target.side.call(primary, "CONFIG", "GET", "masteruser").elements().stream()
+        .skip(1)
+        .forEach(user -> common.remove(user.utf8()));
+    if (!common.isEmpty()) {
+      report.sayOnce(
+          "Warning: --with users replaces these users of the target, with their passwords and"
+              + " rules: "
+              + String.join(", ", common)
+              + ".");
+    }
   }
 
   void check(Findings findings) throws IOException {
@@ -46,6 +69,7 @@ record Users(Side source, Target target, Report report) {
         "Users to copy at the cut-over: "
             + (values.users.isEmpty() ? "none" : String.join(", ", values.users.keySet()))
             + ".");
+    reportNamesakes();
   }
 
   /** Reads them anew, since a password may have been revoked during the copy. */
