@@ -39,6 +39,11 @@ final class ConfigOverlay implements Disk {
   }
 
   @Override
+  public long configLimitBytes() {
+    return real.configLimitBytes();
+  }
+
+  @Override
   public String readText(String path) throws IOException {
     if (aclFile != null || memory.exists(path)) {
       return source(path).readText(path);

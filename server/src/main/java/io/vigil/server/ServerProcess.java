@@ -15,6 +15,7 @@ import io.vigil.core.service.ServedNode;
 import io.vigil.core.service.ServedSentinel;
 import io.vigil.core.service.StartedFrom;
 import io.vigil.core.service.Telemetry;
+import io.vigil.transport.Permissions;
 import io.vigil.transport.ProcessList;
 import io.vigil.transport.SystemHost;
 import io.vigil.transport.SystemText;
@@ -129,7 +130,9 @@ final class ServerProcess {
           "Sentinel config file "
               + configuration.file
               + " is not writable: Permission denied. Exiting..."
-              + " Copy it to a directory that this user can write.");
+              + " Copy it to a directory that this user can write"
+              + Permissions.explain(configuration.resolve(configuration.file))
+              + ".");
       return false;
     }
     return true;

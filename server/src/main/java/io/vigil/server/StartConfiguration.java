@@ -61,7 +61,7 @@ final class StartConfiguration {
     }
     String fromInput = null;
     if (commandLine.readsStandardInput()) {
-      standardInput = System.in.readAllBytes();
+      standardInput = System.in.readNBytes((int) disk.configLimitBytes() + 1);
       fromInput = new String(standardInput, StandardCharsets.ISO_8859_1);
     }
     loader.load(file, fromInput, commandLine.options());

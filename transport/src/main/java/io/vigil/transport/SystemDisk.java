@@ -29,7 +29,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Files of the operating system. Messages of the exceptions are the system's own reasons. Bytes
+ * Files of the operating system. An exception's message has the system's reason and the file. Bytes
  * pass through pooled direct buffers of 64 KiB, because a channel copies a heap array into a hidden
  * direct buffer of the same size and keeps it.
  */
@@ -83,9 +83,9 @@ public final class SystemDisk implements Disk, Closeable {
     try {
       FileChannel channel = PrivateFiles.open(path(path), options);
       open.add(channel);
-      return new ChannelFile(channel);
+      return new ChannelFile(channel, path(path));
     } catch (IOException e) {
-      throw SystemErrors.plain(e);
+      throw SystemErrors.about(path(path), e);
     }
   }
 
@@ -134,7 +134,7 @@ public final class SystemDisk implements Disk, Closeable {
     try {
       change(from, null, () -> PrivateFiles.rename(path(from), path(to)));
     } catch (IOException e) {
-      throw SystemErrors.plain(e);
+      throw SystemErrors.about(path(from), e);
     }
   }
 
@@ -152,7 +152,7 @@ public final class SystemDisk implements Disk, Closeable {
         ConfigFiles.replace(path(path), path(temporary).getFileName(), content);
       }
     } catch (IOException e) {
-      throw SystemErrors.plain(e);
+      throw SystemErrors.about(path(path), e);
     }
   }
 
@@ -167,13 +167,18 @@ public final class SystemDisk implements Disk, Closeable {
     try {
       change(path, content, () -> ConfigFiles.replacePrivate(path(path), path(temporary), content));
     } catch (IOException e) {
-      throw SystemErrors.plain(e);
+      throw SystemErrors.about(path(path), e);
     }
   }
 
   @Override
   public String readText(String path) throws IOException {
     return keeper.read(path);
+  }
+
+  @Override
+  public long configLimitBytes() {
+    return Math.min(host.dataLimitBytes() / 8, 512L << 20);
   }
 
   String readUnrecorded(String path) throws IOException {
@@ -204,7 +209,7 @@ public final class SystemDisk implements Disk, Closeable {
     } catch (OverlappingFileLockException e) {
       throw new IOException(LOCKED + " node of this process", e);
     } catch (IOException e) {
-      throw SystemErrors.plain(e);
+      throw SystemErrors.about(path(path), e);
     }
   }
 
@@ -218,7 +223,7 @@ public final class SystemDisk implements Disk, Closeable {
     try {
       change(path, null, () -> Files.deleteIfExists(path(path)));
     } catch (IOException e) {
-      throw SystemErrors.plain(e);
+      throw SystemErrors.about(path(path), e);
     }
   }
 
@@ -240,10 +245,10 @@ public final class SystemDisk implements Disk, Closeable {
       }
     } catch (FileAlreadyExistsException e) {
       if (!Files.isDirectory(path(path))) {
-        throw new IOException("File exists", e);
+        throw SystemErrors.about(path(path), e);
       }
     } catch (IOException e) {
-      throw SystemErrors.plain(e);
+      throw SystemErrors.about(path(path), e);
     }
   }
 
@@ -255,7 +260,7 @@ public final class SystemDisk implements Disk, Closeable {
         names.add(SystemText.encoded(entry.getFileName().toString()));
       }
     } catch (IOException e) {
-      throw SystemErrors.plain(e);
+      throw SystemErrors.about(path(directory), e);
     }
     Collections.sort(names);
     return names;
@@ -266,7 +271,7 @@ public final class SystemDisk implements Disk, Closeable {
     try {
       DirectorySync.sync(path(directory));
     } catch (IOException e) {
-      throw SystemErrors.plain(e);
+      throw SystemErrors.about(path(directory), e);
     }
   }
 
@@ -283,9 +288,11 @@ public final class SystemDisk implements Disk, Closeable {
   /** A file behind one pooled buffer; nothing stays in the buffer between calls. */
   private final class ChannelFile implements DiskFile {
     private final FileChannel channel;
+    private final Path file;
     private final ByteBuffer buffer;
 
-    ChannelFile(FileChannel channel) {
+    ChannelFile(FileChannel channel, Path file) {
+      this.file = file;
       this.channel = channel;
       ByteBuffer pooled = buffers.poll();
       buffer = pooled != null ? pooled : ByteBuffer.allocateDirect(BUFFER_BYTES);
@@ -301,7 +308,7 @@ public final class SystemDisk implements Disk, Closeable {
         }
         return count;
       } catch (IOException e) {
-        throw SystemErrors.plain(e);
+        throw SystemErrors.about(file, e);
       }
     }
 
@@ -318,7 +325,7 @@ public final class SystemDisk implements Disk, Closeable {
           done += part;
         }
       } catch (IOException e) {
-        throw SystemErrors.plain(e);
+        throw SystemErrors.about(file, e);
       }
     }
 
@@ -330,7 +337,7 @@ public final class SystemDisk implements Disk, Closeable {
           done += channel.write(buffer, position + done);
         }
       } catch (IOException e) {
-        throw SystemErrors.plain(e);
+        throw SystemErrors.about(file, e);
       }
     }
 
@@ -344,7 +351,7 @@ public final class SystemDisk implements Disk, Closeable {
       try {
         channel.force(false);
       } catch (IOException e) {
-        throw SystemErrors.plain(e);
+        throw SystemErrors.about(file, e);
       }
     }
 
@@ -358,7 +365,7 @@ public final class SystemDisk implements Disk, Closeable {
       try {
         channel.truncate(size);
       } catch (IOException e) {
-        throw SystemErrors.plain(e);
+        throw SystemErrors.about(file, e);
       }
     }
 

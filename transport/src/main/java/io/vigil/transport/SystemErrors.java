@@ -20,6 +20,7 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
+import java.nio.file.Path;
 import javax.net.ssl.SSLException;
 
 /**
@@ -111,7 +112,9 @@ public final class SystemErrors {
   public static String reason(IOException error) {
     return switch (error) {
       case NoSuchFileException unused -> "No such file or directory";
-      case AccessDeniedException unused -> "Permission denied";
+      case AccessDeniedException e ->
+          "Permission denied"
+              + (e.getFile() == null ? "" : Permissions.explain(Path.of(e.getFile())));
       case FileAlreadyExistsException unused -> "File exists";
       case DirectoryNotEmptyException unused -> "Directory not empty";
       case NotDirectoryException unused -> "Not a directory";
@@ -120,8 +123,17 @@ public final class SystemErrors {
     };
   }
 
-  /** The same error, classified, with the system's reason as its whole message. */
-  static IOException plain(IOException error) {
-    return classify(error).exception(reason(error), error);
+  /** The reason, after the file's name if the error has one. */
+  public static String describe(IOException error) {
+    return (error instanceof FileSystemException e && e.getFile() != null ? e.getFile() + ": " : "")
+        + reason(error);
+  }
+
+  /** The same error, classified, with the system's reason and then the file as its message. */
+  static IOException about(Path file, IOException error) {
+    String reason = reason(error);
+    String name = file.toAbsolutePath().normalize().toString();
+    String message = reason.contains(name) ? reason : reason + " (" + name + ")";
+    return classify(error).exception(SystemText.encoded(message), error);
   }
 }

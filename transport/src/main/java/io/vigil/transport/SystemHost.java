@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -254,7 +255,7 @@ public final class SystemHost implements Host {
       throw new IOException("Not a directory");
     }
     if (!Files.isExecutable(target)) {
-      throw new IOException("Permission denied");
+      throw SystemErrors.about(target, new AccessDeniedException(target.toString()));
     }
     workingDirectory = Platform.corePath(target.toRealPath().toString());
   }

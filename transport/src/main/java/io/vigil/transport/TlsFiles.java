@@ -2,6 +2,8 @@ package io.vigil.transport;
 
 import io.vigil.core.env.TlsOptions;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -29,6 +31,8 @@ import javax.net.ssl.X509TrustManager;
  * @param locate where a file of that name lies
  */
 record TlsFiles(Function<String, Path> locate) {
+  private static final int MOST_BYTES = 4 << 20;
+
   static final String NO_HASHED_FILES =
       "the CA directory has no certificate under a hashed name; run 'openssl rehash' on it";
 
@@ -46,7 +50,17 @@ record TlsFiles(Function<String, Path> locate) {
   }
 
   byte[] read(String file) throws IOException {
-    return Files.readAllBytes(locate.apply(file));
+    return read(locate.apply(file));
+  }
+
+  static byte[] read(Path file) throws IOException {
+    try (InputStream in = Files.newInputStream(file)) {
+      byte[] content = in.readNBytes(MOST_BYTES + 1);
+      if (content.length > MOST_BYTES) {
+        throw new FileSystemException(file.toString(), null, "it has more than 4 MiB");
+      }
+      return content;
+    }
   }
 
   /**
@@ -185,8 +199,7 @@ record TlsFiles(Function<String, Path> locate) {
     List<Authority> found = new ArrayList<>();
     for (String hash : hashes) {
       for (int i = 0; Files.isRegularFile(directory.resolve(hash + "." + i)); i++) {
-        List<Authority> inFile =
-            Pem.authorities(Files.readAllBytes(directory.resolve(hash + "." + i)));
+        List<Authority> inFile = Pem.authorities(read(directory.resolve(hash + "." + i)));
         for (Authority each : inFile) {
           if (new DistinguishedName(each.certificate().getSubjectX500Principal())
               .hash()

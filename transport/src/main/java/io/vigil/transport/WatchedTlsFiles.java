@@ -136,7 +136,7 @@ final class WatchedTlsFiles implements LoadedTls {
     CRC32C checksum = new CRC32C();
     try {
       for (Path file : files()) {
-        checksum.update(Files.readAllBytes(file));
+        checksum.update(TlsFiles.read(file));
       }
       return Long.toHexString(checksum.getValue());
     } catch (IOException e) {
@@ -178,7 +178,7 @@ final class WatchedTlsFiles implements LoadedTls {
     }
     WatchedTlsFiles next = new WatchedTlsFiles(options, host, installer);
     for (Path file : files()) {
-      if (Pem.isCutShort(Files.readAllBytes(file))) {
+      if (Pem.isCutShort(TlsFiles.read(file))) {
         throw new IOException(file + " is incomplete");
       }
     }

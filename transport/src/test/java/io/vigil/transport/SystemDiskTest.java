@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.vigil.core.base.Rng;
 import io.vigil.core.env.Disk.DiskFile;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;
@@ -99,15 +100,28 @@ class SystemDiskTest {
   }
 
   @Test
-  void errorsAreTheSystemsOwnWords() throws IOException {
+  void errorsHaveTheSystemsOwnWordsAndTheFile() throws IOException {
+    Path real = folder.toRealPath();
     assertThatThrownBy(() -> disk.open("missing"))
         .isInstanceOf(IOException.class)
-        .hasMessage("No such file or directory");
+        .hasMessage("No such file or directory (%s/missing)", real);
     Files.createFile(folder.resolve("file"));
-    assertThatThrownBy(() -> disk.create("file/below")).hasMessage("Not a directory");
-    assertThatThrownBy(() -> disk.create("missing/below")).hasMessage("No such file or directory");
+    assertThatThrownBy(() -> disk.create("file/below"))
+        .hasMessage("Not a directory (%s/file/below)", real);
+    assertThatThrownBy(() -> disk.create("missing/below"))
+        .hasMessage("No such file or directory (%s/missing/below)", real);
     assertThatThrownBy(() -> host.changeDirectory("missing"))
         .hasMessage("No such file or directory");
     assertThatThrownBy(() -> host.changeDirectory("file")).hasMessage("Not a directory");
+  }
+
+  @Test
+  void aDenialNamesTheOwnerAndTheUser() throws IOException {
+    String owner = Files.getOwner(folder).getName();
+    Path file = folder.resolve("new/file");
+    assertThat(SystemErrors.reason(new AccessDeniedException(file.toString())))
+        .startsWith(
+            "Permission denied (" + file + ": the directory " + folder + " belongs to " + owner)
+        .endsWith("this process runs as " + owner + ")");
   }
 }

@@ -9,7 +9,6 @@ import io.vigil.transport.SystemErrors;
 import io.vigil.transport.SystemText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.FileSystemException;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -64,7 +63,6 @@ public final class BackupMain {
   }
 
   static String describe(IOException e) {
-    return (e instanceof FileSystemException file ? file.getFile() + ": " : "")
-        + SystemErrors.reason(e);
+    return SystemErrors.describe(e);
   }
 }

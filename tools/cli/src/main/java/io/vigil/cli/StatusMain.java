@@ -87,7 +87,7 @@ public final class StatusMain {
     } catch (CliExit e) {
       err.println("vigil status: " + e.getMessage());
     } catch (IOException e) {
-      err.println("vigil status: " + SystemErrors.reason(e));
+      err.println("vigil status: " + SystemErrors.describe(e));
     }
     return Status.UNKNOWN;
   }

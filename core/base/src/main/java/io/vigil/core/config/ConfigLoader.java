@@ -49,6 +49,8 @@ public final class ConfigLoader {
   public record UserLine(List<String> words, Place place) {}
 
   private static final int DEEPEST_INCLUDE = 16;
+  private static final int MOST_FILES = 10_000;
+  private static final int MOST_SHOWN_CHARS = 1000;
 
   /** The directives that are no settings. */
   private static final List<String> OTHERS =
@@ -77,6 +79,8 @@ public final class ConfigLoader {
   private String mainFile;
   private List<String> groupWarnings = List.of();
   private int depth;
+  private int filesRead;
+  private long costOfTexts;
   private boolean skipsInvalidLines;
 
   /** A line is wrong. */
@@ -127,7 +131,7 @@ public final class ConfigLoader {
     if (standardInput != null) {
       log.warning("Reading config from stdin");
       try {
-        appendLines(text, ConfigText.normalize(standardInput));
+        appendLines(text, ConfigText.normalize(counted(standardInput)));
       } catch (IOException e) {
         throw new ConfigError("Fatal error, can't read config from stdin: " + e.getMessage());
       }
@@ -226,7 +230,10 @@ public final class ConfigLoader {
 
   private String read(String file, String pattern) throws ConfigError {
     try {
-      return ConfigText.read(disk, file);
+      if (++filesRead > MOST_FILES) {
+        throw new IOException("more than " + MOST_FILES + " files are included");
+      }
+      return counted(ConfigText.read(disk, file));
     } catch (IOException e) {
       if (FilePattern.hasWildcard(pattern) && FilePattern.isDirectory(disk, file)) {
         log.warning("Skipping the directory '" + file + "', which matches '" + pattern + "'");
@@ -234,6 +241,12 @@ public final class ConfigLoader {
       }
       throw cannotOpen(file, e);
     }
+  }
+
+  private String counted(String text) throws IOException {
+    costOfTexts += ConfigText.cost(text);
+    ConfigText.requireFit(disk, costOfTexts);
+    return text;
   }
 
   private static ConfigError cannotOpen(String path, IOException reason) {
@@ -326,7 +339,11 @@ public final class ConfigLoader {
     return fatal(place, place == null ? null : ShownLines.of(place.line()), reason);
   }
 
-  private static ConfigError fatal(Place place, String shown, String reason) {
+  private static ConfigError fatal(Place place, String line, String reason) {
+    String shown =
+        line != null && line.length() > MOST_SHOWN_CHARS
+            ? line.substring(0, MOST_SHOWN_CHARS) + "..."
+            : line;
     String hint = place == null ? null : LineHints.of(place.line());
     String why = hint == null ? reason : reason + (reason.endsWith(".") ? " " : ". ") + hint;
     String where =

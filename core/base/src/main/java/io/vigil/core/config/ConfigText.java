@@ -14,15 +14,35 @@ public final class ConfigText {
   /** A character between zero bytes. A mere run of them is left by a crash, and does no harm. */
   private static final Pattern WIDE = Pattern.compile("\\x00[^\\x00]\\x00");
 
+  private static final int ARGUMENT_BYTES = 32;
+
   private ConfigText() {}
 
   /**
    * Reads a file of directives, with LF line ends.
    *
-   * @throws IOException also if the file is saved in a form that would be misread
+   * @throws IOException also if the file is saved in a form that would be misread, or is too large
    */
   public static String read(Disk disk, String path) throws IOException {
-    return normalize(disk.readText(path));
+    requireFit(disk, disk.status(path).size());
+    String raw = disk.readText(path);
+    requireFit(disk, cost(raw));
+    return normalize(raw);
+  }
+
+  /** The text's share of {@link Disk#configLimitBytes}: each argument becomes an object. */
+  static long cost(String text) {
+    return text.length()
+        + (ARGUMENT_BYTES - 1L) * text.chars().filter(c -> isBlank((char) c)).count();
+  }
+
+  static void requireFit(Disk disk, long cost) throws IOException {
+    if (cost > disk.configLimitBytes()) {
+      throw new IOException(
+          "it is too large for this heap, which allows "
+              + disk.configLimitBytes()
+              + " bytes. If it is the right file, raise VIGIL_HEAP");
+    }
   }
 
   static String normalize(String raw) throws IOException {

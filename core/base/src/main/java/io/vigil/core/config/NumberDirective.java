@@ -14,6 +14,8 @@ public final class NumberDirective extends Directive {
     MODULE_INTEGER,
     /** Bytes, with a unit: {@code 64mb}. */
     MEMORY,
+    /** Bytes, written without a unit, since only some servers accept one. */
+    PLAIN_MEMORY,
     /** Bytes, or a percentage such as {@code 5%}, which is kept negative. */
     MEMORY_OR_PERCENT,
     OCTAL
@@ -106,7 +108,7 @@ public final class NumberDirective extends Directive {
       return AUTO;
     }
     return switch (form) {
-      case INTEGER, MODULE_INTEGER -> Long.toString(value);
+      case INTEGER, MODULE_INTEGER, PLAIN_MEMORY -> Long.toString(value);
       case MEMORY -> bound(value);
       case MEMORY_OR_PERCENT -> value < 0 ? -value + "%" : Long.toString(value);
       case OCTAL -> Long.toOctalString(value);
@@ -153,7 +155,7 @@ public final class NumberDirective extends Directive {
       return switch (form) {
         case INTEGER -> "argument couldn't be parsed into an integer";
         case MODULE_INTEGER -> "Invalid value for `" + name() + "`";
-        case MEMORY -> "argument must be a memory value";
+        case MEMORY, PLAIN_MEMORY -> "argument must be a memory value";
         case MEMORY_OR_PERCENT -> "argument must be a memory or percent value";
         case OCTAL -> "argument couldn't be parsed as an octal number";
       };
@@ -170,7 +172,7 @@ public final class NumberDirective extends Directive {
   private OptionalLong parse(String text) {
     return switch (form) {
       case INTEGER, MODULE_INTEGER -> Numbers.parseLong(text);
-      case MEMORY ->
+      case MEMORY, PLAIN_MEMORY ->
           low < 0 && text.startsWith("-") ? Numbers.parseLong(text) : Numbers.parseBytes(text);
       case MEMORY_OR_PERCENT -> {
         OptionalLong bytes = Numbers.parseBytes(text);

@@ -8,6 +8,8 @@ import static io.vigil.core.config.Directive.Rule.MULTIPLE;
 import static io.vigil.core.config.Directive.Rule.PROTECTED;
 import static io.vigil.core.config.Directive.Rule.SENSITIVE;
 import static io.vigil.core.config.Directive.Rule.VOLATILE;
+import static io.vigil.core.config.NumberDirective.Form.MEMORY;
+import static io.vigil.core.config.NumberDirective.Form.PLAIN_MEMORY;
 
 import io.vigil.core.base.RedisVersion;
 import io.vigil.core.base.Version;
@@ -331,9 +333,9 @@ public final class Settings {
               number("slowlog-log-slower-than", -1, LONG_MAX, 10000),
               "commandlog-execution-slower-than"));
   public final NumberDirective largeRequestBytes =
-      groupWide(number("commandlog-request-larger-than", -1, LONG_MAX, 1L << 20));
+      groupWide(size("commandlog-request-larger-than", -1, LONG_MAX, 1L << 20));
   public final NumberDirective largeReplyBytes =
-      groupWide(number("commandlog-reply-larger-than", -1, LONG_MAX, 1L << 20));
+      groupWide(size("commandlog-reply-larger-than", -1, LONG_MAX, 1L << 20));
   public final NumberDirective latencyMonitorThresholdMs =
       groupWide(number("latency-monitor-threshold", 0, LONG_MAX, 0));
   public final NumberDirective protoMaxBulkBytes =
@@ -830,8 +832,8 @@ public final class Settings {
             number("cluster-slot-migration-max-archived-tasks", 1, INT_MAX, 32),
             number("cluster-slot-migration-sync-buffer-drain-timeout", 0, LONG_MAX, 60_000),
             number("min-io-threads-avoid-copy-reply", 0, INT_MAX, 7),
-            number("min-string-size-avoid-copy-reply", 0, INT_MAX, 16_384),
-            number("min-string-size-avoid-copy-reply-threaded", 0, INT_MAX, 65_536),
+            size("min-string-size-avoid-copy-reply", 0, INT_MAX, 16_384),
+            size("min-string-size-avoid-copy-reply-threaded", 0, INT_MAX, 65_536),
             number("rdma-completion-vector", -1, INT_MAX, -1),
             bytes("rdma-rx-size", 0, INT_MAX, 1L << 20),
             text("debug-context", null))) {
@@ -842,7 +844,7 @@ public final class Settings {
   /** Features of Redis 8 and Valkey that Vigil lacks: only the value that disables them loads. */
   private void declareUnsupported() {
     missing(
-        number("aof-load-corrupt-tail-max-size", 0, LONG_MAX, 0),
+        size("aof-load-corrupt-tail-max-size", 0, LONG_MAX, 0),
         "automatic repair of a corrupt AOF (use vigil-check-aof --fix instead)");
     missing(number("cluster-compatibility-sample-ratio", 0, 100, 0), "cross-slot sampling");
     missing(flag("key-memory-histograms", false), "histograms of key memory");
@@ -877,14 +879,14 @@ public final class Settings {
       number("hash-" + bound + "-template-entries", 0, LONG_MAX, 0);
     }
     number("hash-rdb-load-template-disassembly-threshold", 0, LONG_MAX, 0);
-    flag("bitmap-default-roaring", false);
-    flag("json-legacy-rdb-depth-limit", false);
-    flag("off-cpu-tracking", true);
-    flag("stream-stats", false);
-    text("repl-compression", "no"); // Redis takes a level, and Valkey a codec.
-    number("repl-compression-max-latency", 0, INT_MAX, 100);
+    List.of("bitmap-default-roaring", "stream-stats").forEach(name -> flag(name, false));
     flag("repl-throttling-enabled", false);
     flag("forkless-infrastructure-enabled", false);
+    flag("json-legacy-rdb-depth-limit", false);
+    flag("off-cpu-tracking", true);
+    with(text("io-threads-client-types", "all"), IMMUTABLE, MULTIPLE);
+    text("repl-compression", "no"); // Redis takes a level, and Valkey a codec.
+    number("repl-compression-max-latency", 0, INT_MAX, 100);
     choice("forkless-policy", "require-fork", "require-fork", "prefer-forkless");
     number("priority-preemptive-poll-interval-us", 0, INT_MAX, 2000);
     text("priority-subnets", null);
@@ -984,13 +986,15 @@ public final class Settings {
   }
 
   private NumberDirective bytes(String name, long low, long high, long initial) {
-    return declare(
-        new NumberDirective(name, NumberDirective.Form.MEMORY, false, low, high, initial));
+    return declare(new NumberDirective(name, MEMORY, false, low, high, initial));
+  }
+
+  private NumberDirective size(String name, long low, long high, long initial) {
+    return declare(new NumberDirective(name, PLAIN_MEMORY, false, low, high, initial));
   }
 
   private NumberDirective unsignedBytes(String name, long low, long high, long initial) {
-    return declare(
-        new NumberDirective(name, NumberDirective.Form.MEMORY, true, low, high, initial));
+    return declare(new NumberDirective(name, MEMORY, true, low, high, initial));
   }
 
   private NumberDirective bytesOrPercent(String name, long low, long high, long initial) {

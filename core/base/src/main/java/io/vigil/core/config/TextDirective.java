@@ -61,7 +61,8 @@ public final class TextDirective extends Directive {
 
   @Override
   String assign(List<String> words) {
-    String word = lowerCase ? words.get(0).toLowerCase(Locale.ROOT) : words.get(0);
+    String given = String.join(" ", words);
+    String word = lowerCase ? given.toLowerCase(Locale.ROOT) : given;
     String error = check.apply(word);
     if (error == null) {
       value = word.isEmpty() && initial == null ? null : word;

@@ -21,7 +21,7 @@ final class WithoutEffect {
               cluster-config-save-behavior cluster-slot-migration-(?!log-max-len).*
               cluster-message-gossip-perc cluster-ping-interval cluster-replica-priority
               lookahead prefetch-batch-max-size max-new-.*connections-per-cycle
-              io-threads-always-active io-threads-do-reads min-.*-avoid-copy-reply.*
+              io-threads-(always-active|client-types|do-reads) min-.*-avoid-copy-reply.*
               lazyexpire-nested-arbitrary-keys vset-force-single-threaded-execution
               ts-topology-events ts-libmr-protocol ts-num-threads json-legacy-rdb-depth-limit
               rdma-rx-size rdma-completion-vector debug-context enable-debug-assert

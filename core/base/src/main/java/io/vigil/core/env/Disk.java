@@ -92,9 +92,17 @@ public interface Disk {
       int length;
       while ((length = file.read(part, 0, part.length)) >= 0) {
         text.write(part, 0, length);
+        if (text.size() > configLimitBytes() && text.size() > file.size()) {
+          throw new IOException(path + " is a device or pipe whose content does not end");
+        }
       }
     }
     return text.toString(StandardCharsets.ISO_8859_1);
+  }
+
+  /** The most text that this process can parse as its configuration or its ACL file. */
+  default long configLimitBytes() {
+    return 64L << 20;
   }
 
   /** False if {@link #replace} is likely to fail, as far as that shows without writing. */

@@ -32,6 +32,17 @@ class ConfigLoaderTest {
     load(file, "", false);
   }
 
+  @Test
+  void hugeInputIsRefusedWithAShortError() {
+    assertThatThrownBy(() -> load("a ".repeat(3_000_000))).hasMessageContaining("too large");
+    assertThatThrownBy(() -> load("port " + "9".repeat(100_000))).message().hasSizeLessThan(2000);
+    for (int level = 0; level < 9; level++) {
+      world.files.put("/" + level, ("include /" + (level + 1) + "\n").repeat(10));
+    }
+    world.files.put("/9", "");
+    assertThatThrownBy(() -> load("include /0")).hasMessageContaining("more than 10000 files");
+  }
+
   private void assertError(String file, int line, String text, String error) {
     assertThatThrownBy(() -> new ConfigLoaderTest().load(file))
         .isInstanceOfSatisfying(

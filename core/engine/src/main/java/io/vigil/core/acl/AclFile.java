@@ -19,6 +19,9 @@ import java.util.Map;
  * told at once.
  */
 final class AclFile {
+  /** Another kind of file could have an error in each of a million lines. */
+  private static final int MOST_ERROR_CHARS = 16 * 1024;
+
   private final Rules rules;
   private final String path;
   private final Map<String, User> users = new LinkedHashMap<>();
@@ -48,7 +51,7 @@ final class AclFile {
       return "Error loading ACLs, opening file '" + path + "': " + e.getMessage();
     }
     String[] lines = text.split("\n", -1);
-    for (int i = 0; i < lines.length; i++) {
+    for (int i = 0; i < lines.length && errors.length() < MOST_ERROR_CHARS; i++) {
       String line = trim(lines[i], " \t\r\n");
       // A comment ends only at LF, so after a lone CR it would swallow a user.
       if (!line.isEmpty() && (!line.startsWith("#") || line.contains("\ruser "))) {

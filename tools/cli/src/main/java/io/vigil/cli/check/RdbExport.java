@@ -56,9 +56,9 @@ final class RdbExport {
       out.println("Wrote " + rest.get(3) + " in RDB version " + target.version());
       return 0;
     } catch (IOException e) {
-      err.println(failure + SystemErrors.reason(e));
+      err.println(failure + SystemErrors.describe(e));
     } catch (UncheckedIOException e) {
-      err.println(failure + SystemErrors.reason(e.getCause()));
+      err.println(failure + SystemErrors.describe(e.getCause()));
     } catch (RdbException e) {
       err.println(failure + e.getMessage() + " (offset " + e.offset() + ")");
     }

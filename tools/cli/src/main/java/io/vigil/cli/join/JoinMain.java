@@ -45,7 +45,7 @@ public final class JoinMain {
     } catch (ConfigError e) {
       exit(1, e.problem());
     } catch (FileSystemException e) {
-      exit(1, e.getFile() + ": " + SystemErrors.reason(e));
+      exit(1, SystemErrors.describe(e));
     } catch (IOException e) {
       exit(1, e.getMessage());
     }

@@ -77,7 +77,7 @@ public final class UpMain {
               + ". Choose a writable directory with --dir.");
       return FAILURE;
     } catch (IOException e) {
-      err.println("vigil up: " + SystemErrors.reason(e));
+      err.println("vigil up: " + SystemErrors.describe(e));
       return FAILURE;
     } catch (InterruptedException e) {
       err.println("vigil up: interrupted");
