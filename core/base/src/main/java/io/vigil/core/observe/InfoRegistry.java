@@ -24,6 +24,7 @@ public final class InfoRegistry {
           "Stats",
           "Replication",
           "CPU",
+          "Hotkeys",
           "Modules",
           "Commandstats",
           "Errorstats",

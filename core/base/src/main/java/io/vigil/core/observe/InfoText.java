@@ -12,7 +12,7 @@ public final class InfoText {
   public void field(String name, String value) {
     String shown = String.valueOf(value);
     begin(name, shown.length());
-    append(shown);
+    append(shown.replace('\r', ' ').replace('\n', ' ')); // A name from a file may have them.
     endLine();
   }
 

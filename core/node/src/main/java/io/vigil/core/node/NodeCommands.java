@@ -47,7 +47,10 @@ final class NodeCommands {
     StatusCommands status = new StatusCommands(node.observed);
     specs.add(status.info());
     specs.addAll(new LogCommands(node.observed).all());
-    specs.add(new HotkeyCommands(node.env, node.statistics.meters(), node.mode.slots()).hotkeys());
+    HotkeyCommands hotkeys =
+        new HotkeyCommands(node.env, node.statistics.meters(), node.mode.slots());
+    specs.add(hotkeys.hotkeys());
+    node.observed.info.section("hotkeys", hotkeys::writeInfo);
     specs.add(new ConfigCommands(node.observed, node.loading::isActive).config());
     specs.add(new LatencyCommands(node.observed).latency());
     specs.add(new ModuleCommands(node.env.log()).module());

@@ -124,6 +124,16 @@ class HotkeysTest {
   }
 
   @Test
+  void infoShowsASessionUntilItIsReset() {
+    start("METRICS 1 CPU");
+    assertThat(run("INFO")).contains("hotkeys-tracking-active:1\r\nhotkeys-cmd-cpu-time:0\r\n");
+    run("HOTKEYS STOP");
+    assertThat(run("INFO hotkeys")).contains("hotkeys-tracking-active:0");
+    run("HOTKEYS RESET");
+    assertThat(run("INFO")).doesNotContain("hotkeys-");
+  }
+
+  @Test
   void errorsAreThoseOfRedis() {
     String[][] cases = {
       {"FOO", "METRICS parameter is required"},

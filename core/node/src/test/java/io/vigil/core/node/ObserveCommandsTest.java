@@ -141,6 +141,7 @@ class ObserveCommandsTest {
             "Stats",
             "Replication",
             "CPU",
+            "Hotkeys",
             "Modules",
             "Commandstats",
             "Errorstats",

@@ -47,6 +47,14 @@ class SentinelVoteTest {
     return peer;
   }
 
+  @Test
+  void aNameWithALineBreakIsRefused() {
+    for (String name : List.of("a\nb", "a\rb")) {
+      assertThat(client.raw("SENTINEL", "MONITOR", name, "10.0.0.2", "6379", "2"))
+          .isEqualTo("-ERR Master name must not contain a line break\r\n");
+    }
+  }
+
   private String ask(long epoch, String candidate) {
     return client.raw(
         "SENTINEL", "IS-MASTER-DOWN-BY-ADDR", "10.0.0.1", "6379", Long.toString(epoch), candidate);

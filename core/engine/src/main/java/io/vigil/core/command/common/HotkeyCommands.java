@@ -10,6 +10,7 @@ import io.vigil.core.base.KeySlot;
 import io.vigil.core.base.Rng;
 import io.vigil.core.env.Env;
 import io.vigil.core.env.Timers.Timer;
+import io.vigil.core.observe.InfoText;
 import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.CommandGroup;
@@ -61,6 +62,14 @@ public final class HotkeyCommands {
         .summary("Tracks hot keys.")
         .complexity("That of the subcommand")
         .container(get(), help(), reset(), start(), stop());
+  }
+
+  /** The section is empty until START, and after RESET. */
+  public void writeInfo(InfoText out) {
+    if (session != null) {
+      out.field("hotkeys-tracking-active", isActive() ? 1 : 0);
+      out.field("hotkeys-cmd-cpu-time", session.ownNanos / 1_000_000);
+    }
   }
 
   private static CommandSpec.Builder sub(String name, int arity) {

@@ -37,6 +37,10 @@ final class HotkeySession implements CommandMeters.Meter {
   private final Cost all = new Cost();
   private final Cost selected = new Cost();
   private final Cost sampled = new Cost();
+
+  /** The time that counting the keys has taken. */
+  long ownNanos;
+
   private long endMs;
   private long[] endMicros;
 
@@ -106,12 +110,14 @@ final class HotkeySession implements CommandMeters.Meter {
       return;
     }
     sampled.add(nanos, bytes);
+    long startNanos = env.clock().monotonicNanos();
     for (int i = 0; i < positions.count(); i++) {
       int key = positions.position(i);
       if (words.length(key) <= LONGEST_KEY) {
         add(ByteString.copyOf(words, key), nanos / positions.count(), bytes / positions.count());
       }
     }
+    ownNanos += env.clock().monotonicNanos() - startNanos;
   }
 
   private void add(ByteString key, long nanos, long bytes) {

@@ -423,7 +423,11 @@ public final class SentinelCommands {
     if (quorum <= 0) {
       throw new CommandError("ERR Quorum must be 1 or greater.");
     }
-    if (!sentinel.settings().resolveHostnames() && !NumericAddress.isValid(host)) {
+    if (hasLineBreak(words.text(2))) {
+      throw new CommandError("ERR Master name must not contain a line break");
+    }
+    if (hasLineBreak(host)
+        || !sentinel.settings().resolveHostnames() && !NumericAddress.isValid(host)) {
       throw new CommandError("ERR Invalid IP address or hostname specified");
     }
     try {
@@ -434,6 +438,10 @@ public final class SentinelCommands {
       throw new CommandError("ERR " + refused.getMessage());
     }
     answerWhenSaved(call);
+  }
+
+  private static boolean hasLineBreak(String text) {
+    return text.contains("\r") || text.contains("\n");
   }
 
   private void remove(Invocation call) {
