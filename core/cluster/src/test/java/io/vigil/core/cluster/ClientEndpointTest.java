@@ -18,8 +18,19 @@ class ClientEndpointTest {
   void aReplicaDialsThePortThatSuitsTlsReplication(String bus, String replication, int port) {
     TestNet net = new TestNet();
     // The port with the transport of the bus is always 7000.
-    String[] ports = bus.equals("yes") ? new String[] {"7443", "7000"} : new String[] {"7000", "7443"};
-    net.form(1, 1, "port", ports[0], "tls-port", ports[1], "tls-cluster", bus, "tls-replication", replication);
+    String[] ports =
+        bus.equals("yes") ? new String[] {"7443", "7000"} : new String[] {"7000", "7443"};
+    net.form(
+        1,
+        1,
+        "port",
+        ports[0],
+        "tls-port",
+        ports[1],
+        "tls-cluster",
+        bus,
+        "tls-replication",
+        replication);
     assertThat(net.members.get(1).followed).isEqualTo(net.members.get(0).host + ":" + port);
   }
 

@@ -5,6 +5,7 @@ import io.vigil.core.base.OutputBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.LongSupplier;
 
 /**
  * The serialized value of DUMP, RESTORE and MIGRATE.
@@ -111,13 +112,13 @@ public final class DumpPayload {
   /**
    * The sources of the libraries in an intact payload.
    *
-   * @throws RdbException when it holds anything else
+   * @throws RdbException when it holds anything else, or unpacks to more than {@code mostBytes}
    */
-  public static List<byte[]> libraries(byte[] payload) throws RdbException {
+  public static List<byte[]> libraries(byte[] payload, long mostBytes) throws RdbException {
     RdbInput input = new RdbInput();
-    input.append(payload, 0, payload.length - FOOTER_BYTES);
+    input.wrap(payload, 0, payload.length - FOOTER_BYTES, mostBytes);
     List<byte[]> sources = new ArrayList<>();
-    while (input.pendingBytes() > 0) {
+    while (input.offset() < payload.length - FOOTER_BYTES) {
       if (input.octet() != RdbFormat.FUNCTION2) {
         throw RdbInput.corrupt(input.offset(), "given type is not a function");
       }
@@ -125,9 +126,8 @@ public final class DumpPayload {
       if (input.starved()) {
         throw RdbInput.corrupt(input.offset(), "Failed loading library code");
       }
-      int from = input.stringOffset;
-      sources.add(Arrays.copyOfRange(input.stringArray, from, from + input.stringLength));
-      input.commit();
+      input.holdCopy(input.stringLength);
+      sources.add(input.copyString());
     }
     return sources;
   }
@@ -148,11 +148,12 @@ public final class DumpPayload {
       byte[] array,
       int offset,
       int length,
-      long longestStringBytes,
+      LongSupplier longestStringBytes,
       Receiver receiver)
       throws RdbException {
     RdbInput input = new RdbInput();
-    input.wrap(array, offset, length - FOOTER_BYTES, longestStringBytes);
+    input.wrap(array, offset, length - FOOTER_BYTES, 0);
+    input.limitStrings(longestStringBytes);
     if (isProtected(array, offset, length)) {
       input.octet();
     }

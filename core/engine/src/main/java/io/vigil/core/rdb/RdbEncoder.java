@@ -12,6 +12,9 @@ import java.util.Locale;
  * bytes. Owned by one job at a time.
  */
 public final class RdbEncoder {
+  /** False for a reader that expects the shorter form of a listpack's trailing lengths. */
+  public boolean padsLengths = true;
+
   private final boolean packs;
   private byte[] buffer = new byte[1024];
   private byte[] packed = new byte[0];

@@ -34,6 +34,9 @@ public final class RdbInput {
 
   private static final int LONG_ELEMENT = 1 << 20;
 
+  /** What a string in a list takes beside its bytes. */
+  private static final int COPY_BYTES = 32;
+
   private static final byte[] EMPTY = new byte[0];
 
   private byte[] buffer = new byte[0];
@@ -47,6 +50,12 @@ public final class RdbInput {
   private long checksum;
   private final RdbValue.Text text = new RdbValue.Text();
   private LongSupplier longestStringBytes = () -> Long.MAX_VALUE;
+
+  /** What was unpacked or copied since the last commit. It shares the limit of a single string. */
+  private long heldBytes;
+
+  /** The part of that limit which {@link #templates} have taken. */
+  private long templateBytes;
 
   /** Strings made since the last commit, one behind the other. */
   private byte[] shared = EMPTY;
@@ -90,10 +99,26 @@ public final class RdbInput {
   }
 
   private void requireMemory(long at, long bytes) throws RdbException {
-    if (bytes > LONGEST_SHARED && bytes > longestStringBytes.getAsLong()) {
+    long total = bytes + heldBytes + templateBytes;
+    if (total > LONGEST_SHARED && total > longestStringBytes.getAsLong()) {
+      String what = total == bytes ? "a string" : "strings";
       throw new RdbException(
-          RdbException.Kind.NO_ROOM, at, "no memory for a string of " + bytes + " bytes");
+          RdbException.Kind.NO_ROOM, at, "no memory for " + what + " of " + total + " bytes");
     }
+  }
+
+  private void hold(long at, long bytes) throws RdbException {
+    requireMemory(at, bytes);
+    heldBytes += bytes;
+  }
+
+  public long heldBytes() {
+    return heldBytes;
+  }
+
+  /** Call before adding a copy of a string to a list. Throws if there is no memory for it. */
+  public void holdCopy(int length) throws RdbException {
+    hold(offset(), (long) length + COPY_BYTES);
   }
 
   /** Reads the length of a long, uncompressed string. Otherwise reads nothing and returns 0. */
@@ -206,6 +231,7 @@ public final class RdbInput {
     mark = position;
     missing = 0;
     sharedBytes = 0;
+    heldBytes = 0;
   }
 
   /** Goes back to the last commit. */
@@ -213,6 +239,7 @@ public final class RdbInput {
     position = mark;
     starved = false;
     sharedBytes = 0;
+    heldBytes = 0;
   }
 
   private boolean has(long bytes) {
@@ -397,7 +424,7 @@ public final class RdbInput {
     if (plain == 0 || plain > packed * LARGEST_LZF_RATIO) {
       throw corrupt(at, "a compressed string of " + packed + " bytes cannot hold " + plain);
     }
-    requireMemory(at, plain);
+    hold(at, plain);
     makeString((int) plain);
     if (!Lzf.expand(buffer, position, (int) packed, stringArray, stringOffset, (int) plain)) {
       throw corrupt(at, "Invalid LZF compressed string");
@@ -433,6 +460,7 @@ public final class RdbInput {
     if (!starved && templates.put(id, fields) != null) {
       throw corrupt(at, "the hash template " + id + " is defined twice");
     }
+    templateBytes += starved ? 0 : heldBytes;
   }
 
   /** Reads a count and that many field names. */
@@ -441,6 +469,7 @@ public final class RdbInput {
     List<byte[]> fields = new ArrayList<>();
     for (long left = length(); left > 0 && !starved; left--) {
       string();
+      holdCopy(stringLength);
       fields.add(copyString());
     }
     if (fields.isEmpty() && !starved) {

@@ -1,6 +1,7 @@
 package io.vigil.core.rdb;
 
 import io.vigil.core.base.IndexRecord;
+import io.vigil.core.base.KeySlot;
 import io.vigil.core.base.Quote;
 import io.vigil.core.keyspace.KeyIndexes;
 import io.vigil.core.rdb.RdbException.Kind;
@@ -383,7 +384,11 @@ public final class RdbReader {
   /** The name and slot ranges of an unfinished import. Its keys are ordinary entries. */
   private void skipSlotImport() throws RdbException {
     input.string();
-    for (long ranges = input.length(); ranges > 0 && !input.starved(); ranges--) {
+    long ranges = input.length();
+    if (ranges > KeySlot.COUNT) {
+      throw RdbInput.corrupt(input.offset(), "An import of " + ranges + " slot ranges");
+    }
+    for (; ranges > 0 && !input.starved(); ranges--) {
       input.length();
       input.length();
     }
@@ -447,7 +452,7 @@ public final class RdbReader {
     if (unreadable.isType()) {
       key(code);
     } else if (code == RdbFormat.KEY_METADATA && unreadable.name() != null) {
-      skipKeyMetadata();
+      skipKeyMetadata(at);
       key(input.octet());
     }
     if (!input.starved()) {
@@ -456,12 +461,19 @@ public final class RdbReader {
   }
 
   /** A count, and for each module four bytes that name it and fields as in its values. */
-  private void skipKeyMetadata() throws RdbException {
+  private void skipKeyMetadata(long at) throws RdbException {
     for (long left = input.length(); left > 0 && !input.starved(); left--) {
       input.bytes(Integer.BYTES);
-      for (long tag = input.length(); tag != ModuleValue.END; tag = input.length()) {
-        ModuleValue.skipField(input, tag);
-      }
+      long tag;
+      do {
+        if (input.offset() - at > MOST_DEFINITION_BYTES) {
+          throw unreadable.inFile(at, "the file");
+        }
+        tag = input.length();
+        if (tag != ModuleValue.END) {
+          ModuleValue.skipField(input, tag);
+        }
+      } while (tag != ModuleValue.END);
     }
   }
 

@@ -47,6 +47,7 @@ public sealed interface RdbValue {
     @Override
     public void read(ValueVisitor visitor) throws RdbException {
       if (visitor != ValueVisitor.SKIP) {
+        visitor.holding(length);
         format.unpack(array, offset, length, visitor);
       }
     }

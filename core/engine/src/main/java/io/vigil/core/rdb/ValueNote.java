@@ -18,6 +18,11 @@ public final class ValueNote {
   public static final String FIELD = "vigil-note";
   public static final String PREFIX = FIELD + ":";
 
+  /**
+   * Of key and content together. A longer note is left out, since encoding copies it many times.
+   */
+  public static final int MOST_BYTES = 256 * 1024;
+
   private final byte[] key;
   private final byte[] content;
 
@@ -48,6 +53,10 @@ public final class ValueNote {
             && words.is(0, "PING")
             && words.text(1, PREFIX.length()).equals(PREFIX);
     return carried ? parse(words.text(1).substring(PREFIX.length())) : null;
+  }
+
+  public boolean isTooLong() {
+    return (long) key.length + content.length > MOST_BYTES;
   }
 
   public byte[] key() {

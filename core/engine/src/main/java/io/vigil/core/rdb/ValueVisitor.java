@@ -13,6 +13,9 @@ public interface ValueVisitor {
     }
   }
 
+  /** The reader keeps so many bytes while it passes on the next elements. */
+  default void holding(long bytes) {}
+
   /** A string, valid during the call. */
   default void element(byte[] array, int offset, int length) throws RdbException {}
 

@@ -20,6 +20,7 @@ import static io.vigil.core.spec.CommandSpec.command;
 
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.Glob;
+import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.command.common.Help;
 import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.resp.ReplyWriter;
@@ -222,7 +223,9 @@ final class FunctionCommands {
     }
     LibrarySet restored = functions.newSet();
     boolean limited = !in.origin().mustObey();
-    List<byte[]> sources = payload.read(in.arguments().copy(2));
+    long mostBytes =
+        limited ? Math.max(MemoryBudget.SMALL_BYTES, in.budget().availableBytes()) : Long.MAX_VALUE;
+    List<byte[]> sources = payload.read(in.arguments().copy(2), mostBytes);
     for (byte[] source : sources) {
       scripting.requireRoomForLibrary(in, source);
       functions.load(restored, source, false, limited);

@@ -10,7 +10,8 @@ public interface LibraryPayload {
   /**
    * The sources in a payload.
    *
-   * @throws io.vigil.core.spec.CommandError when it is none
+   * @throws io.vigil.core.spec.CommandError when it is none, or unpacks to more than {@code
+   *     mostBytes}
    */
-  List<byte[]> read(byte[] payload);
+  List<byte[]> read(byte[] payload, long mostBytes);
 }

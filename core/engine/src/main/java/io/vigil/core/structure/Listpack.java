@@ -1,6 +1,7 @@
 package io.vigil.core.structure;
 
 import io.vigil.core.base.Numbers;
+import java.io.ByteArrayOutputStream;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -21,6 +22,10 @@ import java.util.List;
  *          1110xxxx + 1        text up to 4,095 bytes  1111 0100 + 8  integer of 64 bits
  *          1111 0000 + 4       longer text
  * </pre>
+ *
+ * <p>A trailing length of 16,383, 2,097,151 or 268,435,455 has two forms. Most servers write it
+ * with a leading zero byte, as this class does, but Valkey 9.1 and Redis 8.8 to 8.10 do not. Both
+ * forms can be read here.
  *
  * <p>An element whose text is that of a 64-bit integer is stored as one, in the shortest form. All
  * positions are indices of the array: that of the listpack's first byte is called {@code at}, that
@@ -139,7 +144,7 @@ public final class Listpack {
     if (body >= limit - entry || body < 0) {
       return -1;
     }
-    int end = entry + (int) body + backBytes((int) body);
+    int end = afterBody(array, entry, (int) body);
     return end <= limit && end > entry && bodyBefore(array, end) == body ? end : -1;
   }
 
@@ -172,8 +177,11 @@ public final class Listpack {
     if (array[entry - 1] >= 0) {
       return entry - array[entry - 1] - 1;
     }
-    int body = (int) bodyBefore(array, entry);
-    return entry - body - backBytes(body);
+    int back = entry - 1;
+    while (array[back] < 0) {
+      back--;
+    }
+    return back - (int) bodyBefore(array, entry);
   }
 
   /**
@@ -218,9 +226,47 @@ public final class Listpack {
   }
 
   private static int longEnd(byte[] array, int entry) {
+    return afterBody(array, entry, body(array, entry));
+  }
+
+  private static int body(byte[] array, int entry) {
     int head = array[entry] & 0xFF;
-    int body = headBytes(head) + (int) payloadBytes(array, entry, head);
-    return entry + body + backBytes(body);
+    return headBytes(head) + (int) payloadBytes(array, entry, head);
+  }
+
+  private static int afterBody(byte[] array, int entry, int body) {
+    boolean unpadded = hasTwoForms(body) && array[entry + body] != 0;
+    return entry + body + backBytes(body) - (unpadded ? 1 : 0);
+  }
+
+  private static boolean hasTwoForms(int body) {
+    return body == 16383 || body == 2097151 || body == 268435455;
+  }
+
+  /**
+   * An intact listpack with one form of the lengths that have two, since most servers misread the
+   * other. Returns the same array if nothing changes.
+   */
+  public static byte[] withLengths(byte[] array, boolean padded) {
+    ByteArrayOutputStream out = new ByteArrayOutputStream(0);
+    int copied = 0;
+    for (int entry = array.length > 16383 ? first(array, 0) : NONE;
+        entry != NONE;
+        entry = next(array, entry)) {
+      int back = entry + body(array, entry);
+      if (hasTwoForms(back - entry) && padded != (array[back] == 0)) {
+        out.write(array, copied, back - copied);
+        out.writeBytes(padded ? new byte[] {0, -1} : new byte[] {0x7F});
+        copied = back + (padded ? 1 : 2);
+      }
+    }
+    if (copied == 0) {
+      return array;
+    }
+    out.write(array, copied, array.length - copied);
+    byte[] changed = out.toByteArray();
+    setBytes(changed, 0, changed.length, 0);
+    return changed;
   }
 
   /** Bytes before the payload, the kind of entry being told by the first one. */

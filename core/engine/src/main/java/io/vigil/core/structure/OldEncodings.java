@@ -21,7 +21,8 @@ public final class OldEncodings {
   private OldEncodings() {}
 
   /** Shows all elements of a ziplist; false, perhaps after some, when it is malformed. */
-  public static boolean ziplist(byte[] array, int at, int length, ElementSink sink) {
+  public static <E extends Exception> boolean ziplist(
+      byte[] array, int at, int length, ElementSink<E> sink) throws E {
     if (length <= ZIPLIST_HEADER || Listpack.littleEndian(array, at, 4) != length) {
       return false;
     }
@@ -48,8 +49,9 @@ public final class OldEncodings {
   }
 
   /** Shows an entry; returns where it ends, or -1 when it is malformed. */
-  private static int ziplistEntry(
-      byte[] array, int entry, int limit, int previousBytes, byte[] digits, ElementSink sink) {
+  private static <E extends Exception> int ziplistEntry(
+      byte[] array, int entry, int limit, int previousBytes, byte[] digits, ElementSink<E> sink)
+      throws E {
     int at = entry;
     int first = array[at] & 0xFF;
     boolean isLong = first == 0xFE;
@@ -84,8 +86,8 @@ public final class OldEncodings {
     return at + (int) size;
   }
 
-  private static int ziplistInteger(
-      byte[] array, int at, int limit, byte[] digits, ElementSink sink) {
+  private static <E extends Exception> int ziplistInteger(
+      byte[] array, int at, int limit, byte[] digits, ElementSink<E> sink) throws E {
     int head = array[at] & 0xFF;
     int bytes =
         switch (head) {
@@ -108,7 +110,8 @@ public final class OldEncodings {
   }
 
   /** Shows fields and values of a zipmap in turn; false when it is malformed. */
-  public static boolean zipmap(byte[] array, int from, int length, ElementSink sink) {
+  public static <E extends Exception> boolean zipmap(
+      byte[] array, int from, int length, ElementSink<E> sink) throws E {
     int limit = from + length - 1;
     if (length < 2 || (array[limit] & 0xFF) != END) {
       return false;

@@ -1,5 +1,6 @@
 package io.vigil.core.type;
 
+import io.vigil.core.rdb.ValueNote;
 import io.vigil.core.rdb.ValueVisitor;
 import io.vigil.core.resp.ReplyWriter;
 
@@ -33,6 +34,15 @@ public final class CommandWriter {
     }
     out.bulk(key);
     return out;
+  }
+
+  /** Writes a {@link ValueNote} on the key. */
+  public void note(byte[] content) {
+    flush();
+    ValueNote note = new ValueNote(key, content);
+    if (!note.isTooLong()) {
+      note.writeCommand(out);
+    }
   }
 
   /** Adds an element to a variadic command. The caller writes its {@code arguments}. */

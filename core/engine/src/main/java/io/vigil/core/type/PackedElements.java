@@ -5,9 +5,6 @@ import io.vigil.core.rdb.ValueVisitor;
 import io.vigil.core.structure.ElementSink;
 import io.vigil.core.structure.Listpack;
 import io.vigil.core.structure.OldEncodings;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.List;
 
 /** Validates packed encodings, passes on their entries, and returns how many there are. */
 public final class PackedElements {
@@ -35,20 +32,20 @@ public final class PackedElements {
   /** A zipmap if {@code kind} is "Zipmap", else a ziplist that errors call {@code kind}. */
   public static int old(String kind, byte[] array, int offset, int length, ValueVisitor visitor)
       throws RdbException {
-    List<byte[]> elements = new ArrayList<>();
-    ElementSink collect =
-        (bytes, from, size) -> elements.add(Arrays.copyOfRange(bytes, from, from + size));
+    int[] count = {0};
+    ElementSink<RdbException> sink =
+        (bytes, from, size) -> {
+          count[0]++;
+          visitor.element(bytes, from, size);
+        };
     boolean intact =
         kind.equals("Zipmap")
-            ? OldEncodings.zipmap(array, offset, length, collect)
-            : OldEncodings.ziplist(array, offset, length, collect);
-    if (!intact || elements.isEmpty() && kind.equals("Zipmap")) {
+            ? OldEncodings.zipmap(array, offset, length, sink)
+            : OldEncodings.ziplist(array, offset, length, sink);
+    if (!intact || count[0] == 0 && kind.equals("Zipmap")) {
       throw RdbException.corrupt(kind + " integrity check failed.");
     }
-    for (byte[] element : elements) {
-      visitor.element(element, 0, element.length);
-    }
-    return elements.size();
+    return count[0];
   }
 
   public static void requirePairs(int entries) throws RdbException {

@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.vigil.core.base.Quote;
 import io.vigil.core.resp.ReplyReader;
+import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,6 +27,23 @@ class FuzzTest {
   void seedsPass(String name) {
     FuzzTarget target = Fuzz.target(name);
     assertThat(target.seeds()).isNotEmpty().allSatisfy(seed -> assertPasses(target, seed));
+  }
+
+  /** The last seeds are the formats of other servers, which no test of a round trip reaches. */
+  @Test
+  void damagedFilesAndPayloadsOfOtherServersPass() {
+    FuzzTarget target = new RdbTarget();
+    List<byte[]> seeds = target.seeds();
+    Random random = new Random(1);
+    for (byte[] seed : seeds.subList(seeds.size() - 16, seeds.size())) {
+      for (int round = 0; round < 100; round++) {
+        byte[] input = seed.clone();
+        for (int changes = 1 + random.nextInt(2); changes > 0; changes--) {
+          input[1 + random.nextInt(input.length - 1)] ^= (byte) (1 << random.nextInt(8));
+        }
+        assertPasses(target, input);
+      }
+    }
   }
 
   @ParameterizedTest

@@ -22,7 +22,7 @@ final class RdbTarget implements FuzzTarget {
   private static final int FUNCTIONS = 2;
 
   private static final String OK = "+OK\r\n";
-  private static final String FOOTER = "\16" + "\0".repeat(9);
+  private static final String FOOTER = "\21" + "\0".repeat(9);
   private static final String CONFIG = "rdbchecksum no\ndatabases 2\nsave \"\"\n";
   private static final String LARGE_ENCODINGS =
       """
@@ -34,7 +34,10 @@ final class RdbTarget implements FuzzTarget {
       stream-node-max-entries 2
       """;
 
-  /** Encodings that Vigil reads but does not write: zipmap, ziplists, text scores, listpacks. */
+  /**
+   * Encodings that Vigil reads but does not write: zipmap, ziplists, text scores, listpacks,
+   * templates.
+   */
   private static final List<String> FOREIGN_PAYLOADS =
       List.of(
           "0907010161010062ff",
@@ -45,7 +48,23 @@ final class RdbTarget implements FuzzTarget {
           "010201610162",
           "0302016103312e350162fe",
           "140c0c00000002008161020101ff",
-          "19ffffffffff0100000e0e000000030081610201010001ff");
+          "19ffffffffff0100000e0e000000030081610201010001ff",
+          "1d000a0a0000000100816102ff0c0c00000002000701816202ff",
+          "1f000a0a0000000100816102ff0162",
+          "1f0102016101620163c00c");
+
+  /**
+   * Templates, a protected key, a slot import, key metadata and Valkey's LZ4, without checksums.
+   */
+  private static final List<String> FOREIGN_FILES =
+      List.of(
+          "REDIS0017\362\7\1\1f\361\40\1a\7\1v\36\1b\14\14\0\0\0\2\0\7\1\201v\2\377\377"
+              + "\0".repeat(8),
+          "REDIS0017\363\1name\2\1\5\1x\0\0\1k\1v\377" + "\0".repeat(8),
+          "VALKEY081\363\1n\1\0\5\0\1k\1v\377" + "\0".repeat(8),
+          "VCS\1\1\0\1\4\42\115\30\140\100\202\34\0\0\0"
+              + "\340VALKEY081\0\1k\6a\1\0\240b\377"
+              + "\0".repeat(12));
 
   private static final Map<String, String> COMMANDS_BY_TYPE =
       Map.of(
@@ -95,6 +114,7 @@ final class RdbTarget implements FuzzTarget {
     }
     FOREIGN_PAYLOADS.forEach(
         hex -> seeds.add(Samples.input(PAYLOAD, HexFormat.of().parseHex(hex))));
+    FOREIGN_FILES.forEach(file -> seeds.add(Samples.input(FILE, file)));
     return seeds;
   }
 

@@ -27,7 +27,9 @@ class ReplayedCommandsTest {
     "HSET k f v; HPEXPIREAT k 1 FIELDS 1 f; HPERSIST k FIELDS 1 f, HLEN k, :1",
     STREAM + "XTRIM k MAXLEN = 1 LIMIT 1, XLEN k, :1",
     STREAM + "XDEL k 3-1; XSETID k 2-1; XADD k 2-2 f v, XLEN k, :3",
-    STREAM + "XGROUP CREATE k g 0 ENTRIESREAD 77, XINFO GROUPS k, :77"
+    STREAM
+        + "XGROUP CREATE k g 0; XCLAIM k g c 0 9-1 RETRYCOUNT 77 JUSTID FORCE, XPENDING k g - + 1,"
+        + " :77"
   })
   void appliesWhatThePrimarySent(String commands, String query, String line) {
     CommandTester replica = new CommandTester("vigil-redis-version 8\nproto-max-bulk-len 1mb");

@@ -213,7 +213,7 @@ class StreamCommandsTest {
     tester.run("XREADGROUP", "GROUP", "g", "c", "NOACK", "STREAMS", "s", ">");
     tester.run("XTRIM", "s", "MAXLEN", "0");
     replica.pump();
-    assertThat(replica.takeText())
+    assertThat(replica.takeText().replaceAll("\\$\\d+\r\nvigil-note:.*", "\\$4\r\nnote"))
         .isEqualTo(
             TestClient.encode("SELECT", "0")
                 + TestClient.encode("XADD", "s", "1-0", "f", "v")
@@ -221,6 +221,7 @@ class StreamCommandsTest {
                 + TestClient.encode("XGROUP", "CREATE", "s", "g", "0")
                 + TestClient.encode("MULTI")
                 + TestClient.encode("XGROUP", "CREATECONSUMER", "s", "g", "c")
+                + TestClient.encode("PING", "note")
                 + TestClient.encode("XGROUP", "SETID", "s", "g", "2-0", "ENTRIESREAD", "2")
                 + TestClient.encode("EXEC")
                 + TestClient.encode("XTRIM", "s", "MAXLEN", "0"));

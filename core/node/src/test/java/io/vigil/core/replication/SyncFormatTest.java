@@ -77,6 +77,14 @@ class SyncFormatTest extends PlayedPrimary {
   }
 
   @ParameterizedTest
+  @CsvSource({"valkey9, 127", "redis7, 0", "vigil, 0"})
+  void aReplicaGetsItsFormOfATrailingLength(String kind, int firstByte) {
+    tester.configure("rdbcompression", "no");
+    tester.run("XADD", "s", "1-1", "f", "x".repeat(16_378));
+    assertThat(received(ask(kind)).contains("xxx" + (char) firstByte + "\377")).isTrue();
+  }
+
+  @ParameterizedTest
   @CsvSource({"redis7, true", "valkey8, true", "valkey9, false", "redis8, false", "vigil, false"})
   void aServerThatCannotHoldFieldTtlsIsRefusedWhileThereAreSome(String kind, boolean refused) {
     TestClient attached = askAsServer(kind);

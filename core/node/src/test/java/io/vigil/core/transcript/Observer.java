@@ -3,6 +3,7 @@ package io.vigil.core.transcript;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.vigil.core.node.Template;
+import io.vigil.core.rdb.ValueNote;
 import io.vigil.core.resp.Reply;
 import io.vigil.core.resp.ReplyReader;
 import java.util.ArrayList;
@@ -196,7 +197,10 @@ final class Observer {
         out.append("; ");
       }
     }
-    return out.toString();
+    // A note, which Redis lacks, makes a transaction of a single command.
+    return effects.contains(ValueNote.PREFIX)
+        ? out.toString().replaceAll("MULTI; ([^;]*; )EXEC; ", "$1")
+        : out.toString();
   }
 
   private static String sorted(String reply) {

@@ -41,6 +41,7 @@ final class RedisServer implements Server, AutoCloseable {
 
   RedisServer() throws IOException {}
 
+  /** Starts Redis 7.0 or 8.8, or with 9, Valkey 9.1. */
   void start(int version) throws IOException, InterruptedException {
     String library = directory.resolve("clock.so").toString();
     String source = Family.DIRECTORY.resolve("clock.c").toString();
@@ -56,8 +57,9 @@ final class RedisServer implements Server, AutoCloseable {
         "bind 127.0.0.1\nsave \"\"\ndatabases 3\nenable-debug-command yes\nappendonly yes\n"
             + "appendfsync no\nauto-aof-rewrite-percentage 0\nport "
             + port);
-    String bin = version == 7 ? "" : System.getenv("REDIS8_BIN");
-    assertThat(bin).as("REDIS8_BIN, the directory of Redis 8.8's programs").isNotNull();
+    String variable = version == 8 ? "REDIS8_BIN" : "VALKEY9_BIN";
+    String bin = version == 7 ? "" : System.getenv(variable);
+    assertThat(bin).as(variable + ", the directory of the server's programs").isNotNull();
     ProcessBuilder builder =
         new ProcessBuilder(Path.of(bin, "redis-server").toString(), "redis.conf");
     builder.environment().putAll(Map.of("LD_PRELOAD", library, "LC_ALL", "C"));
@@ -70,7 +72,8 @@ final class RedisServer implements Server, AutoCloseable {
       sockets.getLast().setSoTimeout(10_000);
       inputs.add(new BufferedInputStream(sockets.getLast().getInputStream()));
     }
-    assertThat(call(CONTROL, "INFO")).contains("redis_version:" + (version == 7 ? "7.0." : "8.8."));
+    assertThat(call(CONTROL, "INFO"))
+        .contains("_version:" + List.of("7.0.", "8.8.", "9.1.").get(version - 7));
     aof = Files.newInputStream(directory.resolve("appendonlydir/appendonly.aof.1.incr.aof"));
   }
 
@@ -95,6 +98,22 @@ final class RedisServer implements Server, AutoCloseable {
           sockets.get(client).getOutputStream().write(request.getBytes(ISO_8859_1));
           return commands.stream().map(unused -> io(() -> read(inputs.get(client)))).toList();
         });
+  }
+
+  long nowMs() {
+    return nowMs;
+  }
+
+  byte[] saved() throws IOException {
+    assertThat(call(CONTROL, "SAVE")).isEqualTo("+OK\r\n");
+    return Files.readAllBytes(directory.resolve("dump.rdb"));
+  }
+
+  /** With all the checks that the server has. */
+  void load(byte[] file) throws IOException {
+    call(CONTROL, "CONFIG", "SET", "sanitize-dump-payload", "yes");
+    Files.write(directory.resolve("dump.rdb"), file);
+    assertThat(call(CONTROL, "DEBUG", "RELOAD", "NOSAVE")).isEqualTo("+OK\r\n");
   }
 
   @Override

@@ -11,15 +11,23 @@ import io.vigil.core.node.TestClient;
 import io.vigil.core.persist.aof.CommandsTarget;
 import io.vigil.core.persist.store.FileTarget;
 import io.vigil.core.persist.store.Persistence;
+import io.vigil.core.persist.store.RdbConverter;
+import io.vigil.core.persist.store.RdbTarget;
+import io.vigil.core.rdb.RdbException;
+import io.vigil.core.rdb.RdbReader;
+import io.vigil.core.rdb.RdbWriter;
 import io.vigil.core.replication.verify.Fingerprints;
 import io.vigil.core.replication.verify.KeyPrint;
 import io.vigil.core.resp.Reply;
+import io.vigil.core.type.builtin.BuiltinTypes;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Assertions;
 
 /** A node in this process, with a replica that receives its effects late. */
 final class VigilServer implements Server {
@@ -96,18 +104,21 @@ final class VigilServer implements Server {
     takeEffects();
     replicate();
     Set<KeyPrint> expected = fingerprints(primary);
+    List<String> streams = streams(primary);
     assertThat(fingerprints(replica)).as("the replica's data").isEqualTo(expected);
+    assertThat(streams(replica)).as("the replica's streams").isEqualTo(streams);
     replica.node().keyspace().verify();
-    if (episodes % ROTATION == 4) {
+    if (episodes % ROTATION == 4 || !streams.isEmpty()) {
       assertThat(replica.text("DEBUG", "RELOAD")).isEqualTo("+OK\r\n");
       assertThat(fingerprints(replica)).as("the data after a reload").isEqualTo(expected);
-    } else if (episodes % ROTATION == 1) {
-      String aof = rewrittenAof();
-      if (!claimsDeletedEntry(aof)) {
-        pair.link.sendRaw(TestClient.encode("FLUSHALL") + aof + TestClient.encode("SELECT", "0"));
-        primary.run("DEBUG", "REPLICATE", "PING"); // The primary's stream selects 0 too.
-        assertThat(fingerprints(replica)).as("the data after an AOF rewrite").isEqualTo(expected);
-      }
+      assertThat(streams(replica)).as("the streams after a reload").isEqualTo(streams);
+    }
+    if (episodes % ROTATION == 1 || !streams.isEmpty()) {
+      pair.link.sendRaw(
+          TestClient.encode("FLUSHALL") + rewrittenAof() + TestClient.encode("SELECT", "0"));
+      primary.run("DEBUG", "REPLICATE", "PING"); // The primary's stream selects 0 too.
+      assertThat(fingerprints(replica)).as("the data after an AOF rewrite").isEqualTo(expected);
+      assertThat(streams(replica)).as("the streams after an AOF rewrite").isEqualTo(streams);
     }
     assertThat(replica.text("INFO", "errorstats")).doesNotContain("errorstat_");
     replica.node().keyspace().verify();
@@ -149,23 +160,53 @@ final class VigilServer implements Server {
     return new String(primary.disk().bytes("base.aof"), ISO_8859_1);
   }
 
-  /** No command can make a deleted stream entry pending again, in Redis either. */
-  private static boolean claimsDeletedEntry(String aof) {
-    Set<String> entries = new HashSet<>();
-    for (Reply command : Observer.parse(aof)) {
-      List<Reply> words = command.elements();
-      switch (words.getFirst().asText()) {
-        case "XADD" -> entries.add(words.get(1).asText() + words.get(2).asText());
-        case "XCLAIM" -> {
-          if (!entries.contains(words.get(1).asText() + words.get(5).asText())) {
-            return true;
-          }
-        }
-        case "SELECT" -> entries.clear();
-        default -> {}
-      }
+  /** The RDB file, as {@code vigil-check-rdb --target} converts it, or as it is for null. */
+  byte[] savedFor(String target) throws IOException, RdbException {
+    assertThat(primary.text("SAVE")).isEqualTo("+OK\r\n");
+    byte[] file = primary.disk().bytes("dump.rdb");
+    if (target == null) {
+      return file;
     }
-    return false;
+    RdbTarget release = RdbTarget.parse(target);
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    RdbWriter writer = new RdbWriter(out::write, true, true, release.version());
+    writer.begin(Map.of());
+    RdbConverter converter =
+        new RdbConverter(BuiltinTypes.ALL, null, writer, release, Assertions::fail);
+    new RdbReader(BuiltinTypes.ALL, converter, 16, true).feed(file, 0, file.length);
+    writer.finish();
+    return out.toByteArray();
+  }
+
+  long nowMs() {
+    return primary.world().wallMs();
+  }
+
+  void load(byte[] file) {
+    primary.disk().put("dump.rdb", file);
+    assertThat(primary.text("DEBUG", "RELOAD", "NOSAVE")).isEqualTo("+OK\r\n");
+    primary.node().keyspace().verify();
+  }
+
+  /** All that XINFO shows, which fingerprints leave out in part, except for the layout. */
+  private static List<String> streams(CommandTester tester) {
+    tester.run("SELECT", "0");
+    String version = tester.run("CONFIG", "GET", "vigil-redis-version").elements().get(1).asText();
+    tester.configure("vigil-redis-version", "8");
+    List<String> streams =
+        tester
+            .run("SCAN", "0", "COUNT", "1000", "TYPE", "stream")
+            .elements()
+            .get(1)
+            .elements()
+            .stream()
+            .map(Reply::asText)
+            .sorted()
+            .map(key -> key + tester.text("XINFO", "STREAM", key, "FULL", "COUNT", "0"))
+            .map(text -> text.replaceAll("radix-tree-\\w+\\s+\\S+|\\$\\d+", ""))
+            .toList();
+    tester.configure("vigil-redis-version", version);
+    return streams;
   }
 
   private static Set<KeyPrint> fingerprints(CommandTester tester) {

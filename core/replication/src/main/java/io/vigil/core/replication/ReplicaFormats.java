@@ -38,6 +38,8 @@ public final class ReplicaFormats {
   /** From REPLCONF version, which Valkey and Vigil send and Redis does not; else 0. */
   private long valkeyMajor;
 
+  private boolean isValkey90;
+
   public static String moduleCapability(DataTypes types) {
     return types.moduleTypes().stream()
         .map(type -> type.valueType().redisName())
@@ -76,6 +78,12 @@ public final class ReplicaFormats {
 
   public void release(String version) {
     valkeyMajor = Numbers.parseLong(version.split("\\.", -1)[0]).orElse(0);
+    isValkey90 = version.startsWith("9.0.");
+  }
+
+  /** See {@link io.vigil.core.rdb.RdbEncoder#padsLengths}. Redis announces no minor release. */
+  public boolean padsLengths() {
+    return vigil || valkeyMajor < 9 || isValkey90;
   }
 
   /** With {@code assumesRedis88}, every Redis 8 does. Its handshake names no minor release. */

@@ -237,7 +237,7 @@ class RdbRoundTripTest {
         payload,
         0,
         payload.length,
-        Long.MAX_VALUE,
+        () -> Long.MAX_VALUE,
         (type, found) -> {
           value[0] = found;
           return ValueVisitor.SKIP;

@@ -307,7 +307,7 @@ final class Dumper {
               payload,
               0,
               payload.length,
-              Long.MAX_VALUE,
+              () -> Long.MAX_VALUE,
               (type, value) -> ValueVisitor.SKIP);
           writeEntry(key, payload, expiries[i]);
         } catch (RdbException e) {

@@ -102,7 +102,10 @@ final class LargeValue {
             output.writeTo(parser::feed);
             output.consume(output.pendingBytes());
             for (Reply command = parser.next(); command != null; command = parser.next()) {
-              sink.accept(command.elements().stream().map(Reply::bytes).toList());
+              List<byte[]> words = command.elements().stream().map(Reply::bytes).toList();
+              if (!name(words).equals("PING")) { // A client's PING cannot carry a note.
+                sink.accept(words);
+              }
             }
           } catch (RdbException | ReplyReader.MalformedReply e) {
             throw new Router.Failure("cannot read " + entry + ": " + e.getMessage());

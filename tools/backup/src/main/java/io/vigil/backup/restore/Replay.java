@@ -173,7 +173,8 @@ final class Replay implements Closeable {
 
   List<byte[]> libraries() throws IOException {
     try {
-      return DumpPayload.libraries(((Reply.Bulk) call(words("FUNCTION", "DUMP"))).bytes());
+      return DumpPayload.libraries(
+          ((Reply.Bulk) call(words("FUNCTION", "DUMP"))).bytes(), Long.MAX_VALUE);
     } catch (RdbException e) {
       throw new IOException("cannot read the functions: " + e.getMessage(), e);
     }

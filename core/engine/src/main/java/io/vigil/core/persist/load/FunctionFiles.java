@@ -47,14 +47,15 @@ public final class FunctionFiles implements LibraryStore, LibraryPayload {
   }
 
   @Override
-  public List<byte[]> read(byte[] payload) {
+  public List<byte[]> read(byte[] payload, long mostBytes) {
     if (!DumpPayload.isIntact(payload, 0, payload.length, persistence.versionCheck(), false)) {
       throw new CommandError("ERR DUMP payload version or checksum are wrong");
     }
     try {
-      return DumpPayload.libraries(payload);
+      return DumpPayload.libraries(payload, mostBytes);
     } catch (RdbException wrong) {
-      throw new CommandError("ERR " + wrong.getMessage());
+      String code = wrong.kind() == RdbException.Kind.NO_ROOM ? "OOM " : "ERR ";
+      throw new CommandError(code + wrong.getMessage());
     }
   }
 }

@@ -57,6 +57,11 @@ public final class DumpCommands {
   /** A payload of a newer version is encoded again for replicas, in up to three formats. */
   private static final long REENCODING_COPIES = 8;
 
+  /**
+   * Encoding holds the longest string, its compressed form, and the unpacked one of the payload.
+   */
+  private static final int ENCODER_COPIES = 4;
+
   private static final int PIECE_BYTES = 256 * 1024;
 
   private static final byte[] DEL = Latin1.bytes("DEL");
@@ -220,7 +225,7 @@ public final class DumpCommands {
   }
 
   private byte[] reencode(Database database, long record, FieldTtlFormat ttls) {
-    RdbEncoder encoder = new RdbEncoder(persistence.settings().rdbCompression.get());
+    RdbEncoder encoder = new RdbEncoder(true); // Uncompressed, it could dwarf the reserved memory.
     return DumpPayload.of(
         encoder, encode(encoder, persistence.types(), database, record, ttls, false));
   }
@@ -351,16 +356,18 @@ public final class DumpCommands {
     }
     ValueLoader loader =
         new ValueLoader(persistence.types(), bytes -> in.hasRoom(in.database(), bytes));
-    long longest = Long.MAX_VALUE;
-    if (!in.origin().mustObey()) {
-      longest = Math.max(MemoryBudget.SMALL_BYTES, in.budget().availableBytes() / 2);
-    }
     if (needsReencoding(in)) {
       in.requireBuffer(REENCODING_COPIES * length);
+      loader.laterCopies = in.origin().mustObey() ? 0 : ENCODER_COPIES;
     }
     try {
       DumpPayload.Receiver receiver = (type, value) -> loader.begin(in.database(), type, value);
-      int code = DumpPayload.read(persistence.types(), array, offset, length, longest, receiver);
+      int code =
+          DumpPayload.read(
+              persistence.types(), array, offset, length, ValueLoader.unpackLimit(in), receiver);
+      if (loader.laterCopies > 0) {
+        loader.requireRoomForString(words.length(1));
+      }
       loader.keepEncoding(Encoding.isKnown(code) ? Encoding.of(code) : null);
     } catch (RdbException e) {
       loader.abandon();

@@ -33,6 +33,7 @@ final class ImageEncoder {
   /** Null unless the target takes the values one by one. */
   private final ValueTarget values;
 
+  private final boolean padsLengths;
   private boolean inValue;
 
   /** Pieces of a value that is being put together, or null. */
@@ -53,6 +54,7 @@ final class ImageEncoder {
       long dataLimitBytes) {
     this.values = target instanceof ValueTarget byValue ? byValue : null;
     this.packedBytes = Arithmetic.clamp(dataLimitBytes / 512, 128 << 10, 16 << 20);
+    this.padsLengths = target.padsLengths();
     this.writer = writer;
     this.sizes = sizes;
     this.format = format;
@@ -125,6 +127,7 @@ final class ImageEncoder {
       itemsKey =
           Arrays.copyOfRange(
               image.array(), image.keyOffset(), image.keyOffset() + image.keyLength());
+      out.padsLengths = padsLengths;
       items = new ItemReader(out, type.beginBig(out, rdbType, image), packedBytes);
     } else {
       items = null;
@@ -148,6 +151,9 @@ final class ImageEncoder {
   }
 
   private void note(ValueNote note) throws IOException {
+    if (note.isTooLong()) {
+      return;
+    }
     if (values == null) {
       writer.aux(ValueNote.FIELD, note.text());
     } else {

@@ -50,6 +50,7 @@ public final class RdbConverter implements RdbVisitor {
     this.writer = writer;
     this.target = target;
     this.unsupported = unsupported;
+    body.padsLengths = target.padsLengths();
   }
 
   /** Reports the auxiliary fields, which are not copied. */

@@ -8,8 +8,10 @@ import java.util.regex.Pattern;
 /**
  * A server release, and the RDB version to write for it. A release is 100 * major + minor of Redis;
  * 0 for Valkey.
+ *
+ * @param padsLengths false if it expects the shorter form of a listpack's trailing lengths
  */
-public record RdbTarget(String name, int version, int redisRelease) {
+public record RdbTarget(String name, int version, int redisRelease, boolean padsLengths) {
   private static final Pattern NAME =
       Pattern.compile("(redis|valkey)-(\\d{1,3})(?:\\.(\\d{1,2})(?:\\.\\d+)?)?");
 
@@ -29,11 +31,14 @@ public record RdbTarget(String name, int version, int redisRelease) {
       return release < 700
           ? null
           : new RdbTarget(
-              name, release < 900 ? RdbFormat.SHARED_VERSION : RdbFormat.VALKEY_VERSION, 0);
+              name,
+              release < 900 ? RdbFormat.SHARED_VERSION : RdbFormat.VALKEY_VERSION,
+              0,
+              release < 900 || release == 900 && parts.group(3) != null);
     }
     for (int[] row : RELEASES) {
       if (release >= row[0]) {
-        return new RdbTarget(name, row[1], release);
+        return new RdbTarget(name, row[1], release, release < 808);
       }
     }
     return null;

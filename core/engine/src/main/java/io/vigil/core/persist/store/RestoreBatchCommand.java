@@ -11,7 +11,6 @@ import static io.vigil.core.spec.KeySpec.key;
 
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.Ascii;
-import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.Numbers;
 import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.keyspace.Database;
@@ -78,16 +77,12 @@ public final class RestoreBatchCommand {
     }
     in.requireRoom(in.arguments().totalBytes());
     ValueLoader loader = new ValueLoader(types, bytes -> in.hasRoom(in.database(), bytes));
-    long longest =
-        in.origin().mustObey()
-            ? Long.MAX_VALUE
-            : Math.max(MemoryBudget.SMALL_BYTES, in.budget().availableBytes() / 2);
     if (!in.origin().mustObey()) {
       in.preventPropagation();
     }
     for (int key = 1; key < in.count(); key += 2) {
       try {
-        store(types, in, loader, key, longest);
+        store(types, in, loader, key);
       } catch (RdbException e) {
         loader.abandon();
         stopAt(in, key, e);
@@ -98,8 +93,7 @@ public final class RestoreBatchCommand {
     in.reply().ok();
   }
 
-  private static void store(
-      DataTypes types, DataInvocation in, ValueLoader loader, int key, long longestStringBytes)
+  private static void store(DataTypes types, DataInvocation in, ValueLoader loader, int key)
       throws RdbException {
     Arguments words = in.arguments();
     byte[] array = words.array(key + 1);
@@ -113,7 +107,7 @@ public final class RestoreBatchCommand {
         array,
         offset,
         length,
-        longestStringBytes,
+        ValueLoader.unpackLimit(in),
         (type, value) -> loader.begin(in.database(), type, value));
     if (loader.isEmpty()) {
       throw RdbException.corrupt("it is empty");

@@ -13,6 +13,11 @@ public interface SnapshotTarget {
   /** The snapshot will never be whole: removes what was written. */
   void abandon();
 
+  /** See {@link io.vigil.core.rdb.RdbEncoder#padsLengths}. */
+  default boolean padsLengths() {
+    return true;
+  }
+
   /** Called at the end of each job. */
   default Delivery endJob() {
     return resume -> true;

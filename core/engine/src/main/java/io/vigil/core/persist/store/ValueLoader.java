@@ -1,5 +1,7 @@
 package io.vigil.core.persist.store;
 
+import io.vigil.core.base.MemoryBudget;
+import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.Encoding;
 import io.vigil.core.keyspace.StringValues;
@@ -11,6 +13,7 @@ import io.vigil.core.rdb.ValueVisitor;
 import io.vigil.core.type.CollectionBuilder;
 import io.vigil.core.type.DataTypes;
 import java.util.function.LongPredicate;
+import java.util.function.LongSupplier;
 
 /**
  * From a value as it stands in an RDB to a value of a key, one at a time: {@link #begin}, elements
@@ -21,12 +24,20 @@ final class ValueLoader implements ValueVisitor {
   /** What an element takes beside its bytes, for the question whether there is room. */
   private static final int ELEMENT_BYTES = 64;
 
+  /** A reader may hold so much within the heap's reserve. */
+  private static final int UNCOUNTED_BYTES = 1 << 20;
+
   private final DataTypes types;
   private final LongPredicate hasRoom;
   private Database database;
   private CollectionBuilder builder;
   private RdbValue.Text view;
   private Encoding formerEncoding;
+  private long heldBytes;
+  private long longestBytes;
+
+  /** For how many copies of its longest string there must be room once the value is complete. */
+  int laterCopies;
 
   /** Memory that is freed while the rest of the value is read. */
   long releasableBytes;
@@ -42,9 +53,15 @@ final class ValueLoader implements ValueVisitor {
   /** Begins a value and returns the receiver of its elements. */
   ValueVisitor begin(Database target, int rdbType, RdbValue value) {
     database = target;
+    heldBytes = 0;
     view = value instanceof RdbValue.Text text ? text : null;
     builder = view == null ? types.of(rdbType, value).builder(target) : null;
     return this;
+  }
+
+  @Override
+  public void holding(long bytes) {
+    heldBytes = bytes > UNCOUNTED_BYTES ? bytes : 0;
   }
 
   @Override
@@ -85,9 +102,18 @@ final class ValueLoader implements ValueVisitor {
   }
 
   private void requireRoom(int length) throws RdbException {
-    if (!hasRoom.test((long) length + ELEMENT_BYTES)) {
+    longestBytes = Math.max(longestBytes, length > UNCOUNTED_BYTES ? length : 0);
+    if (!hasRoom.test(heldBytes + laterCopies * longestBytes + length + ELEMENT_BYTES)) {
       throw noRoom(database);
     }
+  }
+
+  /** What a command's payload may unpack at once. It shrinks as the value grows. */
+  static LongSupplier unpackLimit(DataInvocation in) {
+    return () ->
+        in.origin().mustObey()
+            ? Long.MAX_VALUE
+            : Math.max(MemoryBudget.SMALL_BYTES, in.budget().availableBytes() / 2);
   }
 
   static RdbException noRoom(Database database) {

@@ -2,12 +2,14 @@ package io.vigil.core.persist.load;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.vigil.core.base.Crc64;
 import io.vigil.core.base.Latin1;
 import io.vigil.core.node.CommandTester;
 import io.vigil.core.node.MemoryDisk;
 import io.vigil.core.node.TestClient;
+import io.vigil.core.rdb.DumpPayload;
 import io.vigil.core.rdb.ModuleId;
 import io.vigil.core.rdb.RdbEntry;
 import io.vigil.core.rdb.RdbException;
@@ -21,6 +23,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
 /** Files and payloads of Redis 8.12 and Valkey 9.2, written here from their formats. */
@@ -125,6 +128,50 @@ class LatestFormatsTest {
 
   private static List<String> fieldsAndValues(CommandTester node, String key) {
     return node.run("HGETALL", key).elements().stream().map(Reply::asText).toList();
+  }
+
+  private static String length(int length) {
+    return "\200" + new String(ByteBuffer.allocate(4).putInt(length).array(), ISO_8859_1);
+  }
+
+  /** About 264 zeros for each run, in LZF. */
+  private static String zeros(int runs) {
+    String body = "\0\0" + "\340\377\0".repeat(runs);
+    return "\303" + length(body.length()) + length(1 + 264 * runs) + body;
+  }
+
+  @Test
+  void whatIsUnpackedAtOnceSharesOneLimit() {
+    String names = length(20) + zeros(400).repeat(20);
+    String library = "\365" + zeros(400);
+    List<ThrowingCallable> reads =
+        List.of(
+            () -> read("\37\1" + names),
+            () -> read("\37\1" + length(50_000) + "\0".repeat(50_000)),
+            () -> DumpPayload.libraries(Latin1.bytes(payload(10, library.repeat(20))), 1 << 20));
+    for (ThrowingCallable read : reads) {
+      assertThatThrownBy(read).hasMessageContaining("no memory for strings");
+    }
+  }
+
+  private static void read(String value) throws RdbException {
+    byte[] bytes = Latin1.bytes(payload(17, value));
+    DumpPayload.read(
+        BuiltinTypes.ALL,
+        bytes,
+        0,
+        bytes.length,
+        () -> 1 << 20,
+        (type, start) -> ValueVisitor.SKIP);
+  }
+
+  @Test
+  void theLinesThatTheLatestServersRewriteLoad() {
+    CommandTester node =
+        new CommandTester(
+            "commandlog-reply-larger-than 2mb\ncommandlog-request-larger-than -1\n"
+                + "io-threads-client-types normal replica\n");
+    assertThat(node.text("CONFIG", "GET", "commandlog-re*")).contains("\n2097152\r", "\n-1\r");
   }
 
   private static void assertStops(String file, String... words) {

@@ -192,7 +192,8 @@ final class FullSync {
       begin(replica, here.copy());
     }
     if (diskless) {
-      streaming = new StreamTarget(waiting, env.entropy().nextId());
+      boolean padsLengths = waiting.stream().anyMatch(each -> each.formats.padsLengths());
+      streaming = new StreamTarget(waiting, env.entropy().nextId(), padsLengths);
       persistence.startStream(streaming, streamedVersion(waiting, ttls), this::streamEnded);
       env.log().notice("Background RDB transfer started by pid " + Log.NO_CHILD_PID);
     } else {

@@ -14,6 +14,7 @@ import java.util.List;
 final class StreamTarget implements SnapshotTarget {
   private static final int LEFT_BYTES = 1024 * 1024;
 
+  private final boolean padsLengths;
   private final List<Replica> replicas;
   private final byte[] endMark;
 
@@ -23,11 +24,17 @@ final class StreamTarget implements SnapshotTarget {
   private Runnable resume;
 
   /** {@code endMark}: 40 bytes by which the replicas know the end. */
-  StreamTarget(List<Replica> replicas, String endMark) {
+  StreamTarget(List<Replica> replicas, String endMark, boolean padsLengths) {
+    this.padsLengths = padsLengths;
     this.replicas = new ArrayList<>(replicas);
     this.endMark = endMark.getBytes(StandardCharsets.ISO_8859_1);
     byte[] header = ("$EOF:" + endMark + "\r\n").getBytes(StandardCharsets.ISO_8859_1);
     encoded.write(header, 0, header.length);
+  }
+
+  @Override
+  public boolean padsLengths() {
+    return padsLengths;
   }
 
   @Override

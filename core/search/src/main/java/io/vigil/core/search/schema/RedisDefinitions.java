@@ -44,6 +44,7 @@ public final class RedisDefinitions {
 
   private static final int SIGNED_INTEGER = 1;
   private static final int LONGEST_STRING = 1 << 16;
+  private static final int MOST_UNPACKED_BYTES = 4 << 20;
 
   private static final int HAS_STOPWORDS = 0x8;
   private static final int HAS_SYNONYMS = 0x100;
@@ -75,7 +76,7 @@ public final class RedisDefinitions {
   public record Definition(Schema schema, List<String> aliases) {}
 
   private RedisDefinitions(byte[] record, Analysis analysis) {
-    input = RdbInput.of(record, LONGEST_STRING);
+    input = RdbInput.of(record, MOST_UNPACKED_BYTES);
     this.analysis = analysis;
   }
 

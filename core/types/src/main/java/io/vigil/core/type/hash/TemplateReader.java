@@ -33,10 +33,12 @@ final class TemplateReader extends RdbValue.Elements {
   private static final int FIELDS_AS_STRINGS = 1;
 
   private final List<byte[]> fields;
+  private final long nameBytes;
 
   private TemplateReader(RdbInput input, List<byte[]> fields) {
     super(input, fields.size());
     this.fields = fields;
+    this.nameBytes = input.heldBytes();
   }
 
   static RdbValue begin(int rdbType, RdbInput input) throws RdbException {
@@ -47,15 +49,17 @@ final class TemplateReader extends RdbValue.Elements {
     if (rdbType == TYPE_ARRAY) {
       return new TemplateReader(input, included);
     }
+    long nameBytes = input.heldBytes();
     return input.packed(
         (array, offset, length, visitor) -> {
+          visitor.holding(nameBytes + length);
           int id = firstEntry(array, offset, length);
           if (!Listpack.isInteger(array, id)) {
             throw RdbException.corrupt("a hash template id that is not a number");
           }
           List<byte[]> names =
               included != null ? included : input.template(Listpack.integer(array, id));
-          pair(names, entries(array, Listpack.next(array, id)), visitor);
+          pair(names, Listpack.count(array, offset) - 1, array, Listpack.next(array, id), visitor);
         });
   }
 
@@ -73,7 +77,14 @@ final class TemplateReader extends RdbValue.Elements {
       return List.of();
     }
     byte[] array = input.stringArray;
-    return entries(array, firstEntry(array, input.stringOffset, input.stringLength));
+    List<byte[]> names = new ArrayList<>();
+    for (int entry = firstEntry(array, input.stringOffset, input.stringLength);
+        entry != Listpack.NONE;
+        entry = Listpack.next(array, entry)) {
+      input.holdCopy(Listpack.length(array, entry));
+      names.add(Listpack.element(array, entry));
+    }
+    return names;
   }
 
   private static int firstEntry(byte[] array, int offset, int length) throws RdbException {
@@ -84,28 +95,25 @@ final class TemplateReader extends RdbValue.Elements {
     return Listpack.first(array, offset);
   }
 
-  private static List<byte[]> entries(byte[] array, int first) {
-    List<byte[]> entries = new ArrayList<>();
-    for (int entry = first; entry != Listpack.NONE; entry = Listpack.next(array, entry)) {
-      entries.add(Listpack.element(array, entry));
-    }
-    return entries;
-  }
-
-  private static void pair(List<byte[]> names, List<byte[]> values, ValueVisitor visitor)
+  private static void pair(
+      List<byte[]> names, int values, byte[] array, int first, ValueVisitor visitor)
       throws RdbException {
-    if (names.size() != values.size()) {
+    if (names.size() != values) {
       throw RdbException.corrupt(
-          values.size() + " values for a hash template of " + names.size() + " fields");
+          values + " values for a hash template of " + names.size() + " fields");
     }
-    for (int i = 0; i < names.size(); i++) {
-      visitor.element(names.get(i), 0, names.get(i).length);
-      visitor.element(values.get(i), 0, values.get(i).length);
+    int entry = first;
+    for (byte[] name : names) {
+      byte[] value = Listpack.element(array, entry);
+      visitor.element(name, 0, name.length);
+      visitor.element(value, 0, value.length);
+      entry = Listpack.next(array, entry);
     }
   }
 
   @Override
   public void read(ValueVisitor visitor) throws RdbException {
+    visitor.holding(nameBytes);
     for (; left > 0; left--) {
       input.string();
       if (input.starved()) {

@@ -110,6 +110,11 @@ final class ClaimCommands {
       }
     }
 
+    /** True for the form in which a rewritten AOF lists a pending entry. */
+    boolean restoresEntry() {
+      return force && justIds && deliveries >= 0 && ids.size() == 1 && lastId.isZero();
+    }
+
     private static StreamId idAt(DataInvocation call, int index) {
       return index < call.count() ? Streams.idOrNull(call, index) : null;
     }
@@ -134,6 +139,10 @@ final class ClaimCommands {
       if (!to.stream.contains(id)) {
         if (pending) {
           to.forget(id);
+        } else if (call.isReplayed() && options.restoresEntry()) {
+          to.consumer(call.arguments().copy(3));
+          to.restoreDeleted(id, options.deliveredAtMs, options.deliveries);
+          call.dirty(1);
         }
         continue;
       }
@@ -163,7 +172,6 @@ final class ClaimCommands {
     private final boolean justIds;
     private final Streams.EntryReply out;
     private final ReplyWriter.Deferred answer;
-    private StreamConsumer consumer;
     private long claimed;
 
     Claimer(DataInvocation call, Deliveries to, boolean justIds) {
@@ -175,10 +183,10 @@ final class ClaimCommands {
     }
 
     void claim(StreamId id, long deliveredAtMs, long deliveries) {
-      if (consumer == null) {
-        consumer = to.consumer(call.arguments().copy(3));
+      if (claimed == 0) {
+        to.consumer(call.arguments().copy(3));
       }
-      to.deliver(id, consumer, deliveredAtMs, deliveries);
+      to.deliver(id, deliveredAtMs, deliveries);
       if (justIds) {
         out.id(id);
       } else {
@@ -189,9 +197,10 @@ final class ClaimCommands {
     }
 
     void end() {
-      if (consumer == null) {
-        to.pollingConsumer(call.arguments().copy(3));
+      if (claimed == 0) {
+        to.consumer(call.arguments().copy(3));
       }
+      to.end();
       call.reply().setArray(answer, claimed);
     }
   }

@@ -5,6 +5,10 @@ import static io.vigil.core.command.data.Words.ascii;
 import io.vigil.core.base.Numbers;
 import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.keyspace.NotifyClass;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * A group of a stream in a command that gives entries to its consumers, and what replicas hear of
@@ -14,7 +18,11 @@ import io.vigil.core.keyspace.NotifyClass;
  *   XCLAIM key group consumer 0 id TIME t RETRYCOUNT n FORCE JUSTID LASTID last     an entry is pending
  *   XGROUP SETID key group last ENTRIESREAD n                                       the group has read on
  *   XGROUP CREATECONSUMER key group consumer                                        there is a new consumer
+ *   XCLAIM key group consumer 0 id... TIME t RETRYCOUNT n JUSTID                    entries were read again
  * </pre>
+ *
+ * <p>A replica takes the time of a delivery for the consumer's seen and active times. Where that is
+ * wrong, or nothing was delivered, the {@link ConsumerTimes} follow.
  */
 final class Deliveries {
   private static final byte[] XCLAIM = ascii("XCLAIM");
@@ -44,11 +52,25 @@ final class Deliveries {
   /** What is copied of them for a snapshot, and new chunks, at most. */
   private static final long CHUNK_BYTES = 64 * 1024;
 
+  /** What an ID takes in the XCLAIM of entries that were read again, about. */
+  private static final long REREAD_BYTES = 200;
+
+  private static final int REREAD_PORTION = 1000;
+
   private final DataInvocation call;
   private final int keyIndex;
   private final byte[] key;
   final Stream stream;
   final StreamGroup group;
+
+  /** The command's consumer; null until it has been looked up. */
+  private StreamConsumer consumer;
+
+  private boolean replicasLackConsumer;
+  private boolean replicasLackTimes;
+
+  /** The entries that were read again, by their new delivery count. */
+  private final Map<Long, List<StreamId>> reread = new TreeMap<>();
 
   Deliveries(DataInvocation call, int keyIndex, Stream stream, StreamGroup group) {
     this.call = call;
@@ -65,43 +87,47 @@ final class Deliveries {
     call.requireBuffer(call.keepsEffects() ? entries * EFFECT_BYTES : 0);
   }
 
-  /** The consumer of a name, who is active now, or null. */
-  StreamConsumer activeConsumer(byte[] name) {
-    StreamConsumer consumer = group.consumer(name);
-    if (consumer != null) {
-      group.seen(consumer, call.nowMs());
-    }
-    return consumer;
+  /** Refuses a command that may read so many pending entries again if there is no room for that. */
+  static void requireRereadRoom(DataInvocation call, long entries) {
+    call.requireBuffer(call.keepsEffects() ? entries * REREAD_BYTES : 0);
   }
 
-  /** A new consumer. */
-  StreamConsumer newConsumer(byte[] name) {
-    StreamConsumer consumer = group.addConsumer(name, call.nowMs());
-    call.dirty(1);
-    call.event(NotifyClass.STREAM, "xgroup-createconsumer", keyIndex);
-    return consumer;
-  }
-
-  /** The consumer of a name, who is active now, new if there is none. */
+  /**
+   * The command's consumer, which is seen now, and created if necessary. Call {@link #end} last.
+   */
   StreamConsumer consumer(byte[] name) {
-    StreamConsumer consumer = activeConsumer(name);
-    return consumer != null ? consumer : newConsumer(name);
-  }
-
-  /** As {@link #consumer}, when no delivery follows that would create it on replicas. */
-  StreamConsumer pollingConsumer(byte[] name) {
-    StreamConsumer consumer = activeConsumer(name);
+    if (consumer != null) {
+      return consumer;
+    }
+    consumer = group.consumer(name);
     if (consumer == null) {
-      consumer = newConsumer(name);
-      propagateNew(consumer);
+      consumer = group.addConsumer(name, call.nowMs());
+      call.dirty(1);
+      call.event(NotifyClass.STREAM, "xgroup-createconsumer", keyIndex);
+      replicasLackConsumer = true;
+      replicasLackTimes = true;
+    } else if (!call.isReplayed() && consumer.seenAtMs() != call.nowMs()) {
+      group.seen(consumer, call.nowMs());
+      replicasLackTimes = true;
     }
     return consumer;
+  }
+
+  /** Propagates what the deliveries have not said about the consumer. */
+  void end() {
+    if (replicasLackConsumer) {
+      call.alsoPropagate(XGROUP, CREATECONSUMER, key, group.name(), consumer.name());
+    }
+    reread.forEach(this::propagateReread);
+    if (replicasLackTimes) {
+      ConsumerTimes.propagate(call, key, group, consumer);
+    }
   }
 
   /** The group reads an entry; what it knows of its place in the stream follows. */
   void readTo(StreamId id) {
     if (stream.hasExactCount(group)) {
-      group.setEntriesRead(group.entriesRead() + 1);
+      group.setEntriesRead(Math.min(group.entriesRead(), stream.entriesAdded() - 1) + 1);
     } else if (stream.entriesAdded() != 0) {
       group.setEntriesRead(stream.entriesUpTo(id));
     }
@@ -113,22 +139,69 @@ final class Deliveries {
     return deliveries == Long.MAX_VALUE ? deliveries : deliveries + 1;
   }
 
-  /** A consumer is given an entry now, which makes {@code deliveries} of it. */
-  void deliver(StreamId id, StreamConsumer consumer, long deliveries) {
-    deliver(id, consumer, call.nowMs(), deliveries);
+  /** The consumer is given an entry now, which makes {@code deliveries} of it. */
+  void deliver(StreamId id, long deliveries) {
+    deliver(id, call.nowMs(), deliveries);
   }
 
   /** The same at a time that may be past. */
-  void deliver(StreamId id, StreamConsumer consumer, long deliveredAtMs, long deliveries) {
-    group.deliver(id, consumer, deliveredAtMs, deliveries);
-    group.active(consumer, call.nowMs());
+  void deliver(StreamId id, long deliveredAtMs, long deliveries) {
+    assign(id, deliveredAtMs, deliveries);
     propagate(id, consumer.name(), deliveredAtMs, deliveries);
+  }
+
+  /** Makes a deleted entry pending again, as a rewritten AOF asks with this very command. */
+  void restoreDeleted(StreamId id, long deliveredAtMs, long deliveries) {
+    assign(id, deliveredAtMs, deliveries);
+    call.alsoPropagate(call.arguments());
+  }
+
+  private void assign(StreamId id, long deliveredAtMs, long deliveries) {
+    group.deliver(id, consumer, deliveredAtMs, deliveries);
+    if (call.isReplayed()) {
+      long seenAtMs = replicasLackConsumer ? deliveredAtMs : consumer.seenAtMs();
+      group.seen(consumer, Math.max(seenAtMs, deliveredAtMs));
+      group.active(consumer, Math.max(consumer.activeAtMs(), deliveredAtMs));
+    } else {
+      group.active(consumer, call.nowMs());
+    }
+    replicasLackConsumer = false;
+    replicasLackTimes = deliveredAtMs != call.nowMs();
+  }
+
+  /** The consumer reads one of its pending entries again, which does not count as activity. */
+  void reread(StreamId id) {
+    group.isPending(id);
+    long deliveries = oneMore(group.deliveries());
+    group.deliver(id, consumer, call.nowMs(), deliveries);
+    if (call.keepsEffects()) {
+      reread.computeIfAbsent(deliveries, unused -> new ArrayList<>()).add(id);
+      replicasLackTimes = true;
+    }
+  }
+
+  private void propagateReread(long deliveries, List<StreamId> ids) {
+    for (int from = 0; from < ids.size(); from += REREAD_PORTION) {
+      List<byte[]> words =
+          new ArrayList<>(List.of(XCLAIM, key, group.name(), consumer.name(), ZERO));
+      ids.subList(from, Math.min(ids.size(), from + REREAD_PORTION))
+          .forEach(id -> words.add(id.bytes()));
+      words.addAll(
+          List.of(
+              TIME,
+              Numbers.longBytes(call.nowMs()),
+              RETRYCOUNT,
+              Numbers.longBytes(deliveries),
+              JUSTID));
+      call.alsoPropagate(words.toArray(byte[][]::new));
+    }
   }
 
   /** Nobody has an entry any more; who claims entries may have it at once. */
   void release(StreamId id, long deliveries) {
     if (stream.contains(id)) {
-      deliver(id, consumer(StreamConsumer.NOBODY), RELEASED_AT_MS, deliveries);
+      consumer(StreamConsumer.NOBODY);
+      deliver(id, RELEASED_AT_MS, deliveries);
     } else {
       forget(id);
     }
@@ -140,12 +213,12 @@ final class Deliveries {
   }
 
   /** Propagates what is known of a pending entry. */
-  void propagate(StreamId id, byte[] consumer, long deliveredAtMs, long deliveries) {
+  private void propagate(StreamId id, byte[] holder, long deliveredAtMs, long deliveries) {
     call.alsoPropagate(
         XCLAIM,
         key,
         group.name(),
-        consumer,
+        holder,
         ZERO,
         id.bytes(),
         TIME,
@@ -168,10 +241,6 @@ final class Deliveries {
         group.lastId().bytes(),
         ENTRIESREAD,
         Numbers.longBytes(group.entriesRead()));
-  }
-
-  void propagateNew(StreamConsumer consumer) {
-    call.alsoPropagate(XGROUP, CREATECONSUMER, key, group.name(), consumer.name());
   }
 
   /** A pending entry is no longer in the stream: it is no longer pending either. */

@@ -179,6 +179,7 @@ final class PendingCommands {
         released++;
       }
     }
+    from.end();
     call.preventPropagation();
     call.dirty(released);
     call.reply().integer(released);

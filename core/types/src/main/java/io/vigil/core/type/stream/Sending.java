@@ -5,6 +5,7 @@ import static io.vigil.core.spec.ArgumentSpec.block;
 import static io.vigil.core.spec.ArgumentSpec.oneOf;
 
 import io.vigil.core.command.data.DataInvocation;
+import io.vigil.core.rdb.ValueNote;
 import io.vigil.core.spec.ArgumentSpec;
 import io.vigil.core.spec.ArgumentSpec.Type;
 import io.vigil.core.spec.CommandError;
@@ -76,7 +77,8 @@ record Sending(int producer, boolean named) {
       return false;
     }
     if (known != null) {
-      known.countRepeated();
+      Streams.values(call).get(record).changeProducers().countRepeated();
+      call.alsoPropagate(new ValueNote(call.arguments().copy(1), known.note()).command());
     }
     if (id == null) {
       call.reply().nil();

@@ -167,6 +167,9 @@ public final class Stream extends Structure {
 
   public void setLastId(StreamId id) {
     preserves();
+    if (id.compareTo(lastId) < 0) {
+      dropDeletedAtEnd();
+    }
     lastId = id;
   }
 
@@ -175,9 +178,11 @@ public final class Stream extends Structure {
     maxDeletedId = id;
   }
 
+  /** Also lowers the groups' read counts: Redis refuses to load one that is greater. */
   public void setEntriesAdded(long entries) {
     preserves();
     entriesAdded = entries;
+    groups().forEach(group -> group.setEntriesRead(Math.min(group.entriesRead(), entries)));
   }
 
   void setFacts(long entries, StreamId last, StreamId first, StreamId maxDeleted, long added) {
@@ -305,7 +310,7 @@ public final class Stream extends Structure {
     }
     addEntry(place, id, words, first, fields);
     length++;
-    entriesAdded++;
+    entriesAdded += entriesAdded == Long.MAX_VALUE ? 0 : 1;
     lastId = id;
     if (length == 1) {
       firstId = id;
@@ -498,6 +503,15 @@ public final class Stream extends Structure {
     return at.array() == pages().array(block) ? Pages.index(block) + IdRow.HEADER_BYTES : 0;
   }
 
+  /** Frees the deleted entries of the last node, so that lower IDs than theirs may follow. */
+  void dropDeletedAtEnd() {
+    long place = nodes.last();
+    if (place != IdRow.NONE) {
+      byte[] node = StreamNode.withoutDeleted(copy(nodes.block(place), 0));
+      store(place, node, node.length);
+    }
+  }
+
   private long removeNode(long place) {
     long block = nodes.block(place);
     long next = nodes.remove(place);
@@ -574,7 +588,11 @@ public final class Stream extends Structure {
         break;
       }
       if (!goesWhole(trim, place, live)) {
-        removed += whole ? 0 : trimNode(trim, place, mayGo);
+        long gone = whole ? 0 : trimNode(trim, place, mayGo);
+        removed += gone;
+        if (gone == live) {
+          removeNode(place); // Its entries beyond the threshold had been deleted.
+        }
         break;
       }
       preserves();
@@ -780,7 +798,9 @@ public final class Stream extends Structure {
 
   @Override
   public boolean read(ItemStream out) {
-    return image.tell(out) || (producersImage != null && producersImage.tell(out::note));
+    return image.tell(out)
+        || image.tellTimes(out::note)
+        || (producersImage != null && producersImage.tell(out::note));
   }
 
   @Override

@@ -18,6 +18,7 @@ import java.util.List;
  *   XGROUP CREATE key group last ENTRIESREAD n
  *   XCLAIM ... JUSTID FORCE             for each pending entry, which makes its consumer as well
  *   XGROUP CREATECONSUMER               for a consumer without any
+ *   PING vigil-note:...                 the {@link ConsumerTimes} of each consumer
  * </pre>
  */
 final class StreamAsCommands implements ValueVisitor {
@@ -30,6 +31,9 @@ final class StreamAsCommands implements ValueVisitor {
   private byte[] idleConsumer;
 
   private byte[] consumer;
+
+  /** They follow the consumer's claims, which change them. Null once they are written. */
+  private ConsumerTimes times;
 
   StreamAsCommands(CommandWriter commands) {
     this.commands = commands;
@@ -53,6 +57,7 @@ final class StreamAsCommands implements ValueVisitor {
         consumerEnds();
         consumer = told.name();
         idleConsumer = consumer;
+        times = new ConsumerTimes(group, consumer, told.seenAtMs(), told.activeAtMs());
       }
       case StreamPart.Owned owned -> claim(owned.id());
       case StreamPart.Ownerless entry -> {
@@ -68,12 +73,9 @@ final class StreamAsCommands implements ValueVisitor {
     }
   }
 
-  private void entries(StreamPart.Node node) throws RdbException {
+  private void entries(StreamPart.Node node) {
     byte[] array = node.listpack();
     StreamId id = node.id();
-    if (!StreamNode.isIntact(array, 0, array.length, id.ms(), id.seq())) {
-      throw RdbException.corrupt("Stream listpack integrity check failed.");
-    }
     cursor.open(array, 0, id.ms(), id.seq(), false);
     while (cursor.next()) {
       if (cursor.isDeleted()) {
@@ -97,7 +99,7 @@ final class StreamAsCommands implements ValueVisitor {
     out.bulk("ENTRIESADDED");
     out.bulkInteger(entriesAdded);
     out.bulk("MAXDELETEDID");
-    out.bulk(maxDeleted.toString());
+    out.bulk((maxDeleted.compareTo(last) > 0 ? last : maxDeleted).toString()); // XSETID insists.
   }
 
   private void group(byte[] name, StreamId last, long entriesRead) {
@@ -116,6 +118,10 @@ final class StreamAsCommands implements ValueVisitor {
       out.bulk(idleConsumer);
       idleConsumer = null;
     }
+    if (times != null && times.fits(0)) {
+      commands.note(times.note());
+    }
+    times = null;
   }
 
   private void claim(StreamId id) throws RdbException {

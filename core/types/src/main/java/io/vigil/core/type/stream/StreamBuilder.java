@@ -71,11 +71,13 @@ public final class StreamBuilder extends CollectionBuilder {
     }
   }
 
-  /** Adds a node behind all others; the array belongs to it. False if it is damaged. */
+  /** Adds a node behind all others; the array belongs to it. False if it is out of order. */
   private boolean node(StreamId id, byte[] node) {
-    if (lastStored != null && id.compareTo(lastStored) <= 0
-        || !StreamNode.isIntact(node, 0, node.length, id.ms(), id.seq())) {
-      return false;
+    if (lastStored != null && id.compareTo(lastStored) <= 0) {
+      stream.dropDeletedAtEnd();
+      if (id.compareTo(lastLive()) <= 0) {
+        return false;
+      }
     }
     cursor.open(node, 0, id.ms(), id.seq(), true);
     cursor.previous();
@@ -83,6 +85,11 @@ public final class StreamBuilder extends CollectionBuilder {
     stored += StreamNode.live(node, 0);
     stream.loadNode(id, node);
     return true;
+  }
+
+  private StreamId lastLive() {
+    StreamEntries entries = stream.entries(StreamId.MIN, StreamId.MAX, true);
+    return entries.next() ? entries.id() : StreamId.MIN;
   }
 
   /** Sets the facts, after all nodes, which they must match. */
@@ -93,6 +100,10 @@ public final class StreamBuilder extends CollectionBuilder {
     StreamId first = entries.next() ? entries.id() : StreamId.MIN;
     stream.setFacts(length, last, first, maxDeleted, entriesAdded);
     boolean ordered = lastStored == null || lastStored.compareTo(last) <= 0;
+    if (!ordered) {
+      stream.dropDeletedAtEnd();
+      ordered = lastLive().compareTo(last) <= 0;
+    }
     require(length == stored && ordered, "Stream length inconsistent with rax entries");
   }
 

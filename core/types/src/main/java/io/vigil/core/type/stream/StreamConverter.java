@@ -2,6 +2,7 @@ package io.vigil.core.type.stream;
 
 import io.vigil.core.base.Sequences;
 import io.vigil.core.rdb.RdbEncoder;
+import io.vigil.core.structure.Listpack;
 import io.vigil.core.type.ValueConverter;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +29,8 @@ final class StreamConverter extends ValueConverter {
         count++;
         out.length(2 * Long.BYTES);
         rawId(node.id());
-        out.string(node.listpack(), 0, node.listpack().length);
+        byte[] listpack = Listpack.withLengths(node.listpack(), out.padsLengths);
+        out.string(listpack, 0, listpack.length);
       }
       case StreamPart.OldFacts facts -> {
         out.length(facts.length());

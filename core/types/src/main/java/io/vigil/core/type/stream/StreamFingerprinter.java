@@ -6,7 +6,7 @@ import io.vigil.core.type.Fingerprint;
 
 /**
  * Hashes a stream's entries and last ID, each group's position, and who owns each pending entry.
- * Times, delivery counts and idle consumers are left out: reads change them without replicating.
+ * Times, delivery counts and idle consumers are left out: Redis and 0.9.0 do not replicate them.
  */
 final class StreamFingerprinter implements ValueVisitor {
   private final Fingerprint out;

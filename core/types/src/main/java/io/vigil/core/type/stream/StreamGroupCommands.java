@@ -110,7 +110,7 @@ final class StreamGroupCommands {
 
   /** Caps ENTRIESREAD at the entries ever added, also for replicas: more means a negative lag. */
   private static long entriesRead(DataInvocation call, Stream stream, Options options) {
-    if (options.entriesRead <= stream.entriesAdded() || call.isReplayed()) {
+    if (options.entriesRead <= stream.entriesAdded()) {
       return options.entriesRead;
     }
     byte[][] capped = new byte[call.count()][];
@@ -242,9 +242,10 @@ final class StreamGroupCommands {
     byte[] name = call.arguments().copy(4);
     boolean isNew = group.consumer(name) == null;
     if (isNew) {
-      group.addConsumer(name, call.nowMs());
-      call.dirty(1);
-      call.event(NotifyClass.STREAM, "xgroup-createconsumer", 2);
+      Deliveries to = new Deliveries(call, 2, stream(call), group);
+      to.consumer(name);
+      to.end();
+      call.preventPropagation();
     }
     call.reply().integer(isNew ? 1 : 0);
   }

@@ -7,7 +7,9 @@ import io.vigil.core.structure.Listpack;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * A stream as it was at one moment, on its way into an RDB: told a node, or a chunk of pending
@@ -30,6 +32,7 @@ final class StreamImage {
   private final Item item = new Item();
   private boolean factsTold;
   private int group;
+  private Iterator<ConsumerTimes> times;
 
   private record ConsumerImage(
       StreamConsumer consumer, long seenAtMs, long activeAtMs, ListImage pending) {}
@@ -116,6 +119,25 @@ final class StreamImage {
       group++;
     }
     return false;
+  }
+
+  /**
+   * Emits the next note with an active time, which RDB version 10 lacks and replaces with the seen
+   * time. Returns false if none was left.
+   */
+  boolean tellTimes(Consumer<byte[]> out) {
+    if (times == null) {
+      times =
+          groups.stream()
+              .flatMap(GroupImage::differingTimes)
+              .filter(each -> each.fits(0))
+              .iterator();
+    }
+    if (!times.hasNext()) {
+      return false;
+    }
+    out.accept(times.next().note());
+    return true;
   }
 
   private void pass(IdRow.Shared row) {
@@ -207,6 +229,15 @@ final class StreamImage {
                 consumer.activeAtMs(),
                 new ListImage(consumer.pending)));
       }
+    }
+
+    java.util.stream.Stream<ConsumerTimes> differingTimes() {
+      return consumers.stream()
+          .filter(each -> each.activeAtMs != each.seenAtMs)
+          .map(
+              each ->
+                  new ConsumerTimes(
+                      groupName, each.consumer.name(), each.seenAtMs, each.activeAtMs));
     }
 
     boolean tell(ItemSink out) {

@@ -2,6 +2,7 @@ package io.vigil.core.type.stream;
 
 import io.vigil.core.base.Arguments;
 import io.vigil.core.structure.Listpack;
+import java.util.Arrays;
 
 /**
  * A node of a stream: up to about a hundred entries in one {@link Listpack}, byte for byte as Redis
@@ -55,7 +56,7 @@ public final class StreamNode {
   /** Makes the head say so many entries; the array has room for longer numbers. */
   public static void setCounts(byte[] array, int at, long live, long deleted) {
     int from = liveEntry(at);
-    int old = countBytes(live(array, at), deleted(array, at));
+    int old = Listpack.end(array, Listpack.end(array, from)) - from;
     int bytes = countBytes(live, deleted);
     if (bytes != old) {
       Listpack.splice(array, at, from, old, bytes, 0);
@@ -240,7 +241,49 @@ public final class StreamNode {
    * right, and its IDs go up and never reach further than IDs do.
    */
   public static boolean isIntact(byte[] array, int at, int length, long ms, long seq) {
-    return Listpack.isIntact(array, at, length) && new Check(array, at, ms, seq).passes();
+    Check check = Listpack.isIntact(array, at, length) ? new Check(array, at, ms, seq) : null;
+    return check != null && check.passes() && check.isOrdered;
+  }
+
+  /** A node from a file in the form that is kept in memory, or null if it is damaged. */
+  static byte[] normalized(byte[] node, StreamId id) {
+    Check check =
+        Listpack.isIntact(node, 0, node.length) ? new Check(node, 0, id.ms(), id.seq()) : null;
+    if (check == null || !check.passes()) {
+      return null;
+    }
+    if (check.isOrdered) {
+      return Listpack.withLengths(node, true);
+    }
+    // After XSETID, a new entry can have a lower ID than a deleted one before it.
+    byte[] live = withoutDeleted(node);
+    return isIntact(live, 0, live.length, id.ms(), id.seq()) ? normalized(live, id) : null;
+  }
+
+  /** A copy of a node without its deleted entries. */
+  static byte[] withoutDeleted(byte[] node) {
+    byte[] kept = new byte[Listpack.bytes(node, 0)];
+    Cursor cursor = new Cursor();
+    cursor.open(node, 0, 0, 0, false);
+    int size = Listpack.end(node, cursor.next);
+    System.arraycopy(node, 0, kept, 0, size);
+    int dropped = 0;
+    while (cursor.next()) {
+      while (cursor.left > 0) {
+        cursor.skipField();
+      }
+      int length = Listpack.end(node, cursor.next) - cursor.flagsEntry;
+      if (cursor.isDeleted()) {
+        dropped += (int) Listpack.integer(node, cursor.next) + 1;
+      } else {
+        System.arraycopy(node, cursor.flagsEntry, kept, size, length);
+        size += length;
+      }
+    }
+    kept[size] = (byte) END;
+    Listpack.setBytes(kept, 0, size + 1, -dropped);
+    setCounts(kept, 0, live(node, 0), 0);
+    return Arrays.copyOf(kept, Listpack.bytes(kept, 0));
   }
 
   /** A walk over an intact listpack that may not be a node. */
@@ -250,6 +293,7 @@ public final class StreamNode {
     private final long seq;
     private int entry;
     private boolean bad;
+    private boolean isOrdered = true;
 
     Check(byte[] array, int at, long ms, long seq) {
       this.array = array;
@@ -301,7 +345,7 @@ public final class StreamNode {
         long entryMs = ms + integer();
         long entrySeq = seq + integer();
         int order = StreamId.compare(lastMs, lastSeq, entryMs, entrySeq);
-        bad |= order > 0 || order == 0 && !first;
+        isOrdered &= order < 0 || order == 0 && first;
         lastMs = entryMs;
         lastSeq = entrySeq;
         first = false;

@@ -340,6 +340,19 @@ final class StreamReadCommands {
       return most;
     }
 
+    /** How many pending entries can be read again at most. */
+    long mostReread() {
+      long most = 0;
+      for (int i = 0; i < streams.length; i++) {
+        StreamConsumer consumer =
+            onlyNew[i] ? null : groups[i].consumer(call.arguments().copy(query.group + 1));
+        if (consumer != null) {
+          most += Math.min(consumer.pendingCount(), query.limits.mostOfStream());
+        }
+      }
+      return most;
+    }
+
     /** The pending entries of a stream that are to be claimed. */
     List<StreamId> claimed(int i) {
       if (!query.claims()) {
@@ -402,6 +415,7 @@ final class StreamReadCommands {
     Places places = Places.of(call, query);
     if (query.grouped()) {
       Deliveries.requireRoom(call, places.mostPending());
+      Deliveries.requireRereadRoom(call, places.mostReread());
     }
     ReplyWriter.Deferred answer = null;
     int answered = 0;
@@ -410,8 +424,10 @@ final class StreamReadCommands {
       List<StreamId> claimed = places.claimed(i);
       if (claimed.isEmpty() && !places.isReady(i)) {
         if (query.grouped() && !call.isRunAgain()) {
-          new Deliveries(call, query.firstKey + i, places.streams[i], places.groups[i])
-              .pollingConsumer(call.arguments().copy(query.group + 1));
+          Deliveries to =
+              new Deliveries(call, query.firstKey + i, places.streams[i], places.groups[i]);
+          to.consumer(call.arguments().copy(query.group + 1));
+          to.end();
         }
         continue;
       }
@@ -546,14 +562,13 @@ final class StreamReadCommands {
       Deliveries to,
       List<StreamId> claimed,
       ReadLimits.Left left) {
-    byte[] name = call.arguments().copy(query.group + 1);
-    StreamConsumer consumer = query.acknowledged ? to.pollingConsumer(name) : to.consumer(name);
+    to.consumer(call.arguments().copy(query.group + 1));
     Streams.EntryReply out = new Streams.EntryReply(call.reply());
     ReplyWriter.Deferred answer = call.reply().deferred();
     long told = 0;
     for (StreamId id : claimed) {
       if (left.allowsEntry()) {
-        claim(call, to, consumer, id, out);
+        claim(call, to, id, out);
         left.entryTold();
         told++;
       }
@@ -571,12 +586,13 @@ final class StreamReadCommands {
         out.entry(entries);
       }
       if (!query.acknowledged) {
-        to.deliver(id, consumer, 1);
+        to.deliver(id, 1);
       }
       left.entryTold();
       anyNew = true;
       told++;
     }
+    to.end();
     if (anyNew) {
       to.propagatePlace();
     }
@@ -584,33 +600,27 @@ final class StreamReadCommands {
   }
 
   private static void claim(
-      DataInvocation call,
-      Deliveries to,
-      StreamConsumer consumer,
-      StreamId id,
-      Streams.EntryReply out) {
+      DataInvocation call, Deliveries to, StreamId id, Streams.EntryReply out) {
     StreamEntries entry = to.stream.entries(id, id, false);
     entry.next();
     to.group.isPending(id);
     long deliveries = to.group.deliveries();
     out.entry(entry, Math.max(0, call.nowMs() - to.group.deliveredAtMs()), deliveries);
-    to.deliver(id, consumer, Deliveries.oneMore(deliveries));
+    to.deliver(id, Deliveries.oneMore(deliveries));
   }
 
   /** Tells a consumer again what it has not acknowledged. */
   private static void tellHistory(
       DataInvocation call, Query query, Deliveries to, StreamId after, ReadLimits.Left left) {
     byte[] name = call.arguments().copy(query.group + 1);
-    StreamConsumer consumer = to.pollingConsumer(name);
+    StreamConsumer consumer = to.consumer(name);
     Streams.EntryReply out = new Streams.EntryReply(call.reply());
     ReplyWriter.Deferred answer = call.reply().deferred();
     long told = 0;
     StreamId id = consumer.pendingFrom(after.next());
     while (id != null && left.allowsEntry()) {
       if (out.entry(to.stream, id)) {
-        to.group.isPending(id);
-        long deliveries = Deliveries.oneMore(to.group.deliveries());
-        to.group.deliver(id, consumer, call.nowMs(), deliveries);
+        to.reread(id);
       } else {
         call.reply().array(2);
         out.id(id);
@@ -620,6 +630,7 @@ final class StreamReadCommands {
       told++;
       id = id.isMax() ? null : consumer.pendingFrom(id.next());
     }
+    to.end();
     call.reply().setArray(answer, told);
   }
 

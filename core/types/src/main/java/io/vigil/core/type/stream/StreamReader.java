@@ -19,6 +19,9 @@ import io.vigil.core.rdb.ValueVisitor;
  *                                 SUMS --> DONE
  * </pre>
  *
+ * <p>Some servers save what others refuse to load, so that is repaired here: nodes without a live
+ * entry are left out, and counters are brought into their ranges.
+ *
  * <p>What is known of producers is read and let go: those who send a message again after that have
  * it added twice.
  */
@@ -38,6 +41,7 @@ final class StreamReader extends RdbValue.Elements {
   private long producers;
   private long messages;
   private boolean usesIdmp;
+  private long entriesAdded;
 
   private enum State {
     NODES,
@@ -133,8 +137,12 @@ final class StreamReader extends RdbValue.Elements {
       return null;
     }
     left--;
-    return new StreamPart.Node(
-        new StreamId(bigEndian(key, 0), bigEndian(key, Long.BYTES)), input.copyString());
+    StreamId id = new StreamId(bigEndian(key, 0), bigEndian(key, Long.BYTES));
+    byte[] node = StreamNode.normalized(input.copyString(), id);
+    if (node == null) {
+      throw RdbException.corrupt("Stream listpack integrity check failed.");
+    }
+    return StreamNode.live(node, 0) == 0 ? null : new StreamPart.Node(id, node);
   }
 
   private StreamPart facts() throws RdbException {
@@ -149,10 +157,11 @@ final class StreamReader extends RdbValue.Elements {
       return null;
     }
     groups = groupCount;
+    entriesAdded = added < 0 ? Long.MAX_VALUE : Math.max(added, length);
     groupsGoOn();
     return old
         ? new StreamPart.OldFacts(length, last)
-        : new StreamPart.Facts(length, last, first, maxDeleted, added);
+        : new StreamPart.Facts(length, last, first, maxDeleted, entriesAdded);
   }
 
   private void groupsGoOn() {
@@ -176,6 +185,7 @@ final class StreamReader extends RdbValue.Elements {
     groups--;
     pending = count;
     state = State.PENDING;
+    read = read < 0 ? StreamGroup.UNKNOWN : Math.min(read, entriesAdded);
     return old ? new StreamPart.OldGroup(name, last) : new StreamPart.Group(name, last, read);
   }
 

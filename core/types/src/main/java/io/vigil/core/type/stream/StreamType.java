@@ -10,12 +10,14 @@ import io.vigil.core.rdb.RdbInput;
 import io.vigil.core.rdb.RdbValue;
 import io.vigil.core.rdb.ValueVisitor;
 import io.vigil.core.spec.CommandSpec;
+import io.vigil.core.structure.Listpack;
 import io.vigil.core.type.CollectionBuilder;
 import io.vigil.core.type.CommandWriter;
 import io.vigil.core.type.DataType;
 import io.vigil.core.type.Fingerprint;
 import io.vigil.core.type.ItemWriter;
 import io.vigil.core.type.ValueConverter;
+import java.util.Arrays;
 import java.util.List;
 
 /** Streams. Decoded as a sequence of {@link StreamPart}s. */
@@ -81,20 +83,45 @@ public final class StreamType implements DataType {
   @Override
   public ItemWriter beginBig(RdbEncoder out, int rdbType, ImageBuffer value) {
     out.length(value.valueLength());
-    return rdbType == TYPE_STREAM_3 ? new ItemWriter(out) : new WithoutActiveTimes(out);
+    return new Writer(out, value.valueLength(), rdbType == TYPE_STREAM_3);
   }
 
-  /** A consumer's active time is the only number of a {@link StreamImage} that follows another. */
-  private static final class WithoutActiveTimes extends ItemWriter {
+  /** Adapts a {@link StreamImage} to its reader. */
+  private static final class Writer extends ItemWriter {
+    private final boolean hasActiveTimes;
+
+    /** The strings come in this order: the ID and the listpack of each node, and then names. */
+    private long nodeStrings;
+
+    /** A consumer's active time is the only number that follows another. */
     private boolean afterNumber;
 
-    WithoutActiveTimes(RdbEncoder out) {
+    Writer(RdbEncoder out, long nodes, boolean hasActiveTimes) {
       super(out);
+      this.nodeStrings = 2 * nodes;
+      this.hasActiveTimes = hasActiveTimes;
+    }
+
+    @Override
+    public void string(byte[] array, int offset, int length) {
+      nodeStrings--;
+      if (out.padsLengths || nodeStrings < 0 || nodeStrings % 2 != 0) {
+        super.string(array, offset, length);
+      } else {
+        byte[] node =
+            Listpack.withLengths(Arrays.copyOfRange(array, offset, offset + length), false);
+        super.string(node, 0, node.length);
+      }
+    }
+
+    @Override
+    public void endString() {
+      nodeStrings--;
     }
 
     @Override
     public void number(long value) {
-      if (!afterNumber) {
+      if (hasActiveTimes || !afterNumber) {
         super.number(value);
       }
       afterNumber = true;

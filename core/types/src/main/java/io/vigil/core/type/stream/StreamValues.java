@@ -115,6 +115,10 @@ public final class StreamValues extends CollectionValues {
 
   @Override
   protected boolean applyNote(long address, byte[] content) {
+    ConsumerTimes times = ConsumerTimes.parse(content);
+    if (times != null) {
+      return times.applyTo(get(address));
+    }
     boolean valid = StreamProducers.isNote(content);
     if (valid) {
       change(address).changeProducers().apply(content, database.keyspace().wallMs());

@@ -216,7 +216,7 @@ class StreamModelTest {
     StreamImage image = new StreamImage(stream, false);
     boolean more = true;
     while (more) {
-      more = image.tell(items);
+      more = image.tell(items) || image.tellTimes(items::note);
       while (!items.drain() || items.staged() > 0) {
         out.write(items.stage(), 0, items.staged());
         items.clearStage();
