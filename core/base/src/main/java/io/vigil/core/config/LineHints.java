@@ -16,6 +16,8 @@ public final class LineHints {
   private static final String TYPOGRAPHIC_QUOTE =
       "(\\xe2\\x80[\\x98-\\x9e]|\\xc2[\\xab\\xbb]|[\\x91-\\x94])";
 
+  private static final int LONGEST_TYPED_LINE = 8192;
+
   private LineHints() {}
 
   /** As {@link #of}, for a format in which straight quotes are no remedy. */
@@ -66,6 +68,9 @@ public final class LineHints {
   }
 
   private static String of(String line, String remedyForQuotes) {
+    if (line.length() > LONGEST_TYPED_LINE) {
+      return null; // Unbalanced quotes take quadratic time to find.
+    }
     String bare = line.replaceAll(QUOTED, "_");
     if (contains(bare, ASSIGNMENT)) {
       return "Separate a directive from its value with a space, not '='.";

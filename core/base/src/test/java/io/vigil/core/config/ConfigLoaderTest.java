@@ -36,6 +36,8 @@ class ConfigLoaderTest {
   void hugeInputIsRefusedWithAShortError() {
     assertThatThrownBy(() -> load("a ".repeat(3_000_000))).hasMessageContaining("too large");
     assertThatThrownBy(() -> load("port " + "9".repeat(100_000))).message().hasSizeLessThan(2000);
+    assertThatThrownBy(() -> load("logfile \"" + "\\\"".repeat(200_000)))
+        .hasMessageContaining("Unbalanced quotes");
     for (int level = 0; level < 9; level++) {
       world.files.put("/" + level, ("include /" + (level + 1) + "\n").repeat(10));
     }
