@@ -27,7 +27,7 @@ import io.vigil.core.relay.Drain;
 import io.vigil.core.relay.EpochEnd;
 import io.vigil.core.relay.Greeting;
 import io.vigil.core.relay.NodeReport;
-import io.vigil.core.relay.NotRun;
+import io.vigil.core.relay.CloseCode;
 import io.vigil.core.relay.Opening;
 import io.vigil.core.relay.Relay;
 import io.vigil.core.relay.Route;
@@ -324,7 +324,7 @@ public final class Forwarding
    * Closes a client whose command is suspended or blocked, after the replies to all earlier ones.
    * That command stays unanswered, so after a failover meanwhile the next primary decides on it.
    */
-  public static void closeBeforeCommand(Session session, NotRun reason) {
+  public static void closeBeforeCommand(Session session, CloseCode reason) {
     if (session.attachment() instanceof Journal journal && journal.defersClosing(reason)) {
       return;
     }

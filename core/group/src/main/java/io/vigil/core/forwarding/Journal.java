@@ -9,7 +9,7 @@ import io.vigil.core.relay.Attempts;
 import io.vigil.core.relay.ConnectionState;
 import io.vigil.core.relay.EpochEnd;
 import io.vigil.core.relay.Fate;
-import io.vigil.core.relay.NotRun;
+import io.vigil.core.relay.CloseCode;
 import io.vigil.core.relay.Relay;
 import io.vigil.core.relay.Route;
 import io.vigil.core.relay.Suspicion;
@@ -107,7 +107,7 @@ final class Journal implements Bypass {
   long recordedEnd;
 
   /** Why the client is closed before its waiting command, once all replies have been released. */
-  private NotRun closeReason;
+  private CloseCode closeReason;
 
   /** {@code replay} is null unless the connection has been resumed. */
   Journal(OwnClients owner, Session session, Replay replay, Attempts attempts) {
@@ -368,7 +368,7 @@ final class Journal implements Bypass {
       session.input().resume();
     }
     if (closeReason != null) {
-      NotRun reason = closeReason;
+      CloseCode reason = closeReason;
       closeReason = null;
       if (session.isBlocked()) {
         Forwarding.closeBeforeCommand(session, reason);
@@ -383,7 +383,7 @@ final class Journal implements Bypass {
   }
 
   /** True if an earlier command is still in doubt; a later sweep then closes the client. */
-  boolean defersClosing(NotRun reason) {
+  boolean defersClosing(CloseCode reason) {
     if (isSettled()) {
       return false;
     }

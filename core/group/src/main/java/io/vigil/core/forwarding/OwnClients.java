@@ -6,7 +6,7 @@ import io.vigil.core.relay.Attempts;
 import io.vigil.core.relay.Channel;
 import io.vigil.core.relay.ConnectionState;
 import io.vigil.core.relay.EpochEnd;
-import io.vigil.core.relay.NotRun;
+import io.vigil.core.relay.CloseCode;
 import io.vigil.core.relay.Relay;
 import io.vigil.core.relay.Suspicion;
 import io.vigil.core.relay.Wait;
@@ -189,7 +189,7 @@ final class OwnClients {
         forward(journal, end.offset());
       } else if (epoch > journal.frozenEpoch || hasWaitedEnough(journal)) {
         frozen.remove(journal);
-        NotRun.REFUSED.declareFor(journal.session); // A lane's router then keeps its client.
+        CloseCode.REFUSED.declareFor(journal.session); // A lane's router then keeps its client.
         refuse(journal, "the outcome of its command is unknown", journal.certainState());
       }
     }

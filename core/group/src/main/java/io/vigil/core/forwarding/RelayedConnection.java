@@ -9,7 +9,6 @@ import io.vigil.core.pubsub.Outlet;
 import io.vigil.core.relay.CloseCode;
 import io.vigil.core.relay.ConnectionState;
 import io.vigil.core.relay.Frame;
-import io.vigil.core.relay.NotRun;
 import io.vigil.core.relay.Opening;
 import io.vigil.core.relay.Relay;
 import io.vigil.core.relay.Wait;
@@ -26,7 +25,7 @@ import io.vigil.core.spec.Identity;
  * The primary's end of a relay's channel: the connection of an ordinary session. Its output leaves
  * with checkpoints, which say how much input it answers and what state that has left.
  */
-final class RelayedConnection implements Connection, Attachment, NotRun.Receiver, Outlet.Remote {
+final class RelayedConnection implements Connection, Attachment, CloseCode.Receiver, Outlet.Remote {
   /** More output than this since the relay's last acknowledgement is not recorded. */
   static final int MAX_RECORDED_BYTES = 1 << 20;
 
@@ -70,7 +69,7 @@ final class RelayedConnection implements Connection, Attachment, NotRun.Receiver
   private boolean loginChanged;
 
   // At the latest point between commands.
-  private long needs;
+  private boolean awaitsCommit;
   private ConnectionState state;
   private long stateSince;
 
@@ -78,9 +77,6 @@ final class RelayedConnection implements Connection, Attachment, NotRun.Receiver
   private ConnectionState sentState;
   private long credited;
   private long waitingAt = -1;
-
-  /** The offset of the stream whose commit the last checkpoint needs, or 0. */
-  private long queuedOffset;
 
   private boolean repeatsCheckpoint;
 
@@ -293,7 +289,7 @@ final class RelayedConnection implements Connection, Attachment, NotRun.Receiver
     trackSubscriptions(subscriptions);
     noteChange();
     if (silent) {
-      needs = Long.MAX_VALUE;
+      awaitsCommit = true;
     }
   }
 
@@ -410,7 +406,7 @@ final class RelayedConnection implements Connection, Attachment, NotRun.Receiver
       // The group remembers the login, so that the proxy need not remember the password.
       login = now;
       loginChanged = true;
-      needs = Long.MAX_VALUE;
+      awaitsCommit = true;
       node.recorder.add(this);
     }
     flush();
@@ -547,7 +543,7 @@ final class RelayedConnection implements Connection, Attachment, NotRun.Receiver
     BlockedReason reason = session.blockedReason();
     boolean waits = reason == BlockedReason.KEYS || reason == BlockedReason.WAIT;
     if (waits && mustNotBlock) {
-      closeCode = closeReason == null ? CloseCode.MUST_NOT_BLOCK : closeCode;
+      CloseCode.MUST_NOT_BLOCK.declareFor(session);
       session.dismiss(CloseCode.MUST_NOT_BLOCK.text);
     } else if (waits && unsent.isEmpty() && waitingAt != inputAt.done()) {
       ByteString resolved = Wait.resolvedCommandOf(session);
@@ -629,23 +625,22 @@ final class RelayedConnection implements Connection, Attachment, NotRun.Receiver
   void queueCheckpoint(boolean starting) {
     if (resumedAt != null) {
       // Its commands count as answered only with the last part of their replies.
-      queue(resumedAt.done(), resumedAt.keepFrom());
+      queue(resumedAt.done(), resumedAt.keepFrom(), 0);
       return;
     }
     advance(starting);
     if (inputAt.hasUnqueued() || outputAt.hasUnqueued() || repeatsCheckpoint) {
       repeatsCheckpoint = false;
-      queuedOffset = needs != 0 ? node.offset() : 0;
-      queue(inputAt.done(), inputAt.keepFrom());
+      queue(inputAt.done(), inputAt.keepFrom(), awaitsCommit ? node.offset() : 0);
       wasSubscribed = state.subscriptions() != null;
       inputAt.markQueued();
       outputAt.markQueued();
-      needs = session.isBlocked() ? needs : 0;
+      awaitsCommit &= session.isBlocked();
     }
   }
 
-  private void queue(long done, long keepFrom) {
-    unsent.add(done, keepFrom, outputAt.end(), queuedOffset, 0, state);
+  private void queue(long done, long keepFrom, long neededOffset) {
+    unsent.add(done, keepFrom, outputAt.end(), neededOffset, 0, state);
     if (usesFeed()) {
       fedCheckpoints = sentCheckpoints + unsent.size();
       link.feed.addCheckpoint(this, fedCheckpoints);
@@ -728,8 +723,8 @@ final class RelayedConnection implements Connection, Attachment, NotRun.Receiver
   }
 
   @Override
-  public void notRun(NotRun promise) {
-    closeCode = promise == NotRun.MOVED ? CloseCode.MOVED : closeCode;
+  public void closes(CloseCode code) {
+    closeCode = code;
   }
 
   /** The relay applies {@code timeout}, since only it sees the client read. */

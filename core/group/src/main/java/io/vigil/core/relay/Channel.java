@@ -427,7 +427,7 @@ public final class Channel implements Attachment, NearCache.Client {
   /** Its shard is gone. Returns its commands to the router, unless a primary may have any. */
   public void withdraw() {
     if (unanswered.everSent == 0) {
-      NotRun.MOVED.declareFor(session);
+      CloseCode.MOVED.declareFor(session);
       relay.close(this, "its shard has left");
     }
   }
@@ -653,7 +653,7 @@ public final class Channel implements Attachment, NearCache.Client {
     } else {
       boolean moved = code == CloseCode.MOVED && !output.isInReply();
       if (moved) {
-        NotRun.MOVED.declareFor(session);
+        CloseCode.MOVED.declareFor(session);
       }
       unanswered.everSent = Math.min(unanswered.everSent, moved ? done : ranEnd);
       relay.close(this, reason);

@@ -67,8 +67,7 @@ public final class ConsumerDrain {
           .takeWhile(i -> !command.is(i, "STREAMS"))
           .anyMatch(i -> command.is(i, "BLOCK"));
     }
-    String name = command.text(0, Byte.MAX_VALUE);
-    return Glob.matchesIgnoringCase("B*POP*", name) || Glob.matchesIgnoringCase("BLMOVE*", name);
+    return Fate.pops(command) && command.text(0, 1).equalsIgnoreCase("B");
   }
 
   private void awaitPops(List<Session> consumers, long deadlineMs, Runnable done) {

@@ -79,7 +79,7 @@ public final class Failures {
     if (outcome == Outcome.WAIT) {
       return;
     }
-    String reason = NotRun.REFUSED.text;
+    String reason = CloseCode.REFUSED.text;
     boolean errors = outcome == Outcome.ERRORS || hasOnly(channel, Failures::asksWhy);
     // Libraries subscribe again after a close, but an error ends their listeners for good.
     if (errors && channel.isBusy() && !hasOnly(channel, Kind.SUBSCRIPTION)) {
@@ -89,7 +89,7 @@ public final class Failures {
         session.pushWriter().countError(relay.outageError());
       }
       if (errors) {
-        NotRun.REFUSED.declareFor(session); // A router then keeps its client.
+        CloseCode.REFUSED.declareFor(session); // A router then keeps its client.
       }
       channel.abandon();
       detachAndClose(channel, reason);
@@ -205,7 +205,7 @@ public final class Failures {
       }
     }
     if (mayStay) {
-      NotRun.REFUSED.declareFor(session);
+      CloseCode.REFUSED.declareFor(session);
     }
     relay.remove(channel);
     session.attach(null);

@@ -38,7 +38,7 @@ public enum Fate {
     return pops.contains(true) ? POP : WRITE;
   }
 
-  private static boolean pops(Arguments command) {
+  static boolean pops(Arguments command) {
     String name = command.text(0, Byte.MAX_VALUE);
     return POPS.stream().anyMatch(glob -> Glob.matchesIgnoringCase(glob, name));
   }

@@ -126,10 +126,7 @@ public final class Relay implements CommandRunner {
 
     Route route(Session session, Arguments command);
 
-    /** Decides which clients outlast a failure. */
-    default Routing.Kind kindOf(Arguments command) {
-      return Routing.Kind.KEYED;
-    }
+    Routing.Kind kindOf(Arguments command);
 
     /** Runs a command whose route allows that. */
     void runLocally(Session session, Arguments command);

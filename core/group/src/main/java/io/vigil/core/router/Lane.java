@@ -7,7 +7,7 @@ import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.env.Connection;
 import io.vigil.core.relay.Channel;
 import io.vigil.core.relay.ConnectionState;
-import io.vigil.core.relay.NotRun;
+import io.vigil.core.relay.CloseCode;
 import io.vigil.core.relay.Wait;
 import io.vigil.core.resp.ByteQueue;
 import io.vigil.core.resp.ReplyScanner;
@@ -19,7 +19,7 @@ import java.util.ArrayDeque;
  * A client's in-memory connection to one shard, with an ordinary session at its other end. That
  * session's calls only note what has happened: the router acts on it between commands.
  */
-final class Lane implements Connection, NotRun.Receiver, Channel.Routed {
+final class Lane implements Connection, CloseCode.Receiver, Channel.Routed {
   private static final int OWN_BYTES = 400;
 
   final RoutedClient client;
@@ -57,7 +57,7 @@ final class Lane implements Connection, NotRun.Receiver, Channel.Routed {
   /** Its output may have been cut short. */
   boolean aborted;
 
-  private NotRun promise;
+  private CloseCode promise;
   private ConnectionState lastState;
   private Channel lastChannel;
   private ByteString resolved;
@@ -230,14 +230,14 @@ final class Lane implements Connection, NotRun.Receiver, Channel.Routed {
   }
 
   /** Once it has ended: null if its unanswered commands may have run. */
-  NotRun promise() {
+  CloseCode promise() {
     return aborted || output.isOverflown() ? null : promise;
   }
 
   // ---- the session's side
 
   @Override
-  public void notRun(NotRun value) {
+  public void closes(CloseCode value) {
     promise = value;
   }
 

@@ -5,7 +5,7 @@ import io.vigil.core.base.ByteString;
 import io.vigil.core.base.Invariant;
 import io.vigil.core.relay.Channel;
 import io.vigil.core.relay.ConnectionState;
-import io.vigil.core.relay.NotRun;
+import io.vigil.core.relay.CloseCode;
 import io.vigil.core.relay.Relay;
 import io.vigil.core.session.Session;
 import io.vigil.core.spec.Routing.Kind;
@@ -135,8 +135,8 @@ final class Lanes {
 
   void ended(Lane lane) {
     String reason = lane.closeReason;
-    NotRun promise = lane.promise();
-    boolean moved = promise == NotRun.MOVED;
+    CloseCode promise = lane.promise();
+    boolean moved = promise == CloseCode.MOVED;
     // A shard that recovers from a loss may not have claimed its slots again yet.
     boolean mattered =
         lane.inFlight > 0

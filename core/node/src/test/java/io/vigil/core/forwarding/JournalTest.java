@@ -6,7 +6,7 @@ import io.vigil.core.node.TestSocket;
 import io.vigil.core.relay.Attempts;
 import io.vigil.core.relay.ConnectionState;
 import io.vigil.core.relay.FrameLog;
-import io.vigil.core.relay.NotRun;
+import io.vigil.core.relay.CloseCode;
 import io.vigil.core.relay.Suspicion;
 import io.vigil.core.router.Bypass;
 import io.vigil.core.session.BlockedReason;
@@ -129,7 +129,7 @@ class JournalTest extends PrimaryFixture {
     TestSocket timed = group.connect(node).send("INCR n", "BLPOP l 0.1");
     TestSocket next = group.connect(node).send("INCR n", "BLPOP l 0.1", "BLPOP l 0");
     List.of(settled, own, timed, next)
-        .forEach(each -> Forwarding.closeBeforeCommand(each.session(), NotRun.MOVED));
+        .forEach(each -> Forwarding.closeBeforeCommand(each.session(), CloseCode.MOVED));
     advanceMs(125);
     assertThat(settled.closeReason()).isEqualTo("moved");
     assertThat(own.session().isClosingAfterReply()).isFalse();

@@ -10,7 +10,7 @@ import io.vigil.core.relay.Frame;
 import io.vigil.core.relay.FrameLog;
 import io.vigil.core.relay.Greeting;
 import io.vigil.core.relay.NodeReport;
-import io.vigil.core.relay.NotRun;
+import io.vigil.core.relay.CloseCode;
 import io.vigil.core.relay.Relay;
 import io.vigil.core.resp.ByteQueue;
 import io.vigil.core.router.LocalSlots;
@@ -273,14 +273,14 @@ class RelayLinkTest extends PrimaryFixture {
     var killed = relay.open();
     commits(false);
     for (var each : List.of(client, killed)) {
-      Forwarding.closeBeforeCommand(each.send("INCR n", "BLPOP l 0").session(), NotRun.MOVED);
+      Forwarding.closeBeforeCommand(each.send("INCR n", "BLPOP l 0").session(), CloseCode.MOVED);
     }
     killed.session().close("killed");
     own.send("RPUSH l x");
     commits(true);
     assertThat(client.read()).isEqualTo(":1");
     assertThat(client.done).isEqualTo(TestSocket.encode("INCR n").length());
-    assertThat(client.closeReason).isEqualTo(NotRun.MOVED.text);
+    assertThat(client.closeReason).isEqualTo(CloseCode.MOVED.text);
     assertThat(killed.closeReason).isEqualTo("killed");
   }
 

@@ -234,7 +234,7 @@ class FlowControlTest extends RelayFixture {
     losePrimary();
     advanceMs(timeoutMs);
     assertThat(client.read()).isEmpty();
-    assertThat(client.closeReason()).isEqualTo(NotRun.REFUSED.text);
+    assertThat(client.closeReason()).isEqualTo(CloseCode.REFUSED.text);
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.vigil.core.relay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vigil.core.spec.Routing;
 import io.vigil.core.base.Address;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.MemoryBudget;
@@ -268,6 +269,11 @@ abstract class RelayFixture implements Relay.Site, MemoryBudget.Usage {
       case "MIGRATE" -> Route.UNREPEATABLE;
       default -> Route.WRITE;
     };
+  }
+
+  @Override
+  public Routing.Kind kindOf(Arguments command) {
+    return Routing.Kind.KEYED;
   }
 
   @Override

@@ -268,10 +268,10 @@ class RelayResumptionTest extends RelayFixture {
     assertThat(reader.read()).isEqualTo(error + " " + error);
     assertThat(late.read()).isEqualTo(error);
     assertThat(silent.read() + watching.read()).isEmpty();
-    assertThat(writer.read()).isEqualTo(inDoubt(NotRun.REFUSED.text));
+    assertThat(writer.read()).isEqualTo(inDoubt(CloseCode.REFUSED.text));
     assertThat(List.of(writer, reader, late, watching, silent))
         .extracting(TestSocket::closeReason)
-        .containsOnly(NotRun.REFUSED.text);
+        .containsOnly(CloseCode.REFUSED.text);
     assertThat(idle.call(INCR)).isEqualTo(error);
     failOver();
     assertThat(greeting.epoch()).as("the group may have been formed anew").isZero();
@@ -294,7 +294,7 @@ class RelayResumptionTest extends RelayFixture {
     acceptLink();
     assertThat(greeting.epoch()).isEqualTo(1);
     advanceMs(1);
-    assertThat(writer.read()).isEqualTo(inDoubt(NotRun.REFUSED.text));
+    assertThat(writer.read()).isEqualTo(inDoubt(CloseCode.REFUSED.text));
   }
 
   @Test
@@ -394,11 +394,11 @@ class RelayResumptionTest extends RelayFixture {
 
   // ---- promises to a router
 
-  private static final class Lane extends NoConnection implements NotRun.Receiver {
-    NotRun promise;
+  private static final class Lane extends NoConnection implements CloseCode.Receiver {
+    CloseCode promise;
 
     @Override
-    public void notRun(NotRun value) {
+    public void closes(CloseCode value) {
       promise = value;
     }
   }
@@ -409,7 +409,7 @@ class RelayResumptionTest extends RelayFixture {
     return session;
   }
 
-  private static NotRun promiseTo(Session lane) {
+  private static CloseCode promiseTo(Session lane) {
     assertThat(lane.isClosingAfterReply()).isTrue();
     lane.close("done");
     return ((Lane) lane.connection()).promise;
@@ -430,7 +430,7 @@ class RelayResumptionTest extends RelayFixture {
           "");
     }
     assertThat(lanes.stream().map(RelayResumptionTest::promiseTo))
-        .containsExactly(NotRun.MOVED, null, null, null);
+        .containsExactly(CloseCode.MOVED, null, null, null);
   }
 
   @Test
@@ -441,11 +441,11 @@ class RelayResumptionTest extends RelayFixture {
     losePrimary();
     Session withdrawn = lane(INCR);
     relay.channels().forEach(Channel::withdraw);
-    assertThat(promiseTo(withdrawn)).isEqualTo(NotRun.MOVED);
+    assertThat(promiseTo(withdrawn)).isEqualTo(CloseCode.MOVED);
     Session refused = lane(INCR);
     advanceMs(timeoutMs);
-    assertThat(promiseTo(refused)).isEqualTo(NotRun.REFUSED);
+    assertThat(promiseTo(refused)).isEqualTo(CloseCode.REFUSED);
     assertThat(sent.pushWriter().errors()).isOne();
-    assertThat(promiseTo(sent)).isEqualTo(NotRun.REFUSED);
+    assertThat(promiseTo(sent)).isEqualTo(CloseCode.REFUSED);
   }
 }

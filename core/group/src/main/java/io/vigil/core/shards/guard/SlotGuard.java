@@ -15,7 +15,7 @@ import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.env.Timers.Timer;
 import io.vigil.core.forwarding.Forwarding;
 import io.vigil.core.keyspace.Keyspace;
-import io.vigil.core.relay.NotRun;
+import io.vigil.core.relay.CloseCode;
 import io.vigil.core.router.LocalSlots;
 import io.vigil.core.script.ScriptSlots;
 import io.vigil.core.session.Session;
@@ -343,7 +343,7 @@ public final class SlotGuard {
 
   private Refusal turnAway(Invocation in) {
     in.session().input().suspend(requests.asSent(in.arguments()), false);
-    Forwarding.closeBeforeCommand(in.session(), NotRun.MOVED);
+    Forwarding.closeBeforeCommand(in.session(), CloseCode.MOVED);
     return Refusal.DROP;
   }
 
@@ -447,7 +447,7 @@ public final class SlotGuard {
     if (session.isClusterClient()) {
       return redirection(slot);
     }
-    Forwarding.closeBeforeCommand(session, NotRun.MOVED);
+    Forwarding.closeBeforeCommand(session, CloseCode.MOVED);
     return null;
   }
 }
