@@ -78,11 +78,6 @@ public abstract class Link implements ConnectionEvents {
   /** The connection could not be made or has ended, other than by {@link #close}. */
   protected abstract void onClosed(String reason);
 
-  /** True if a 0.3.0 peer takes this link's request only as the first command. */
-  protected boolean speaksFirst() {
-    return false;
-  }
-
   /** How long the open link may be silent, since {@link #expectBytes} or the last bytes. */
   protected long toleratedSilenceMs() {
     return UNLIMITED;

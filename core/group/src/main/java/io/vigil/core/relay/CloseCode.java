@@ -23,7 +23,9 @@ public enum CloseCode {
   /** A command has blocked after a {@link Frame#FINISH}. */
   MUST_NOT_BLOCK("its node shuts down"),
 
-  /** The relay has given an error to every command that it had sent, and the others have not run. */
+  /**
+   * The relay has given an error to every command that it had sent, and the others have not run.
+   */
   REFUSED("there is no primary");
 
   /** For the log. Release 0.9.0 sends no code, and reads only this. */

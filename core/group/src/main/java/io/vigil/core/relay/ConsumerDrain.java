@@ -1,7 +1,6 @@
 package io.vigil.core.relay;
 
 import io.vigil.core.base.Arguments;
-import io.vigil.core.base.Glob;
 import io.vigil.core.env.Env;
 import io.vigil.core.env.Timers.Timer;
 import io.vigil.core.session.Session;

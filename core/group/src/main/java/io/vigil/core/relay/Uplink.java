@@ -109,11 +109,6 @@ final class Uplink extends Link implements Framing.Receiver {
   }
 
   @Override
-  protected boolean speaksFirst() {
-    return true;
-  }
-
-  @Override
   protected void onOpened() {
     sendCommand("AUTH", Greeting.USER, greeting.encode());
   }

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.node.TestSocket;
 import io.vigil.core.relay.Attempts;
+import io.vigil.core.relay.CloseCode;
 import io.vigil.core.relay.ConnectionState;
 import io.vigil.core.relay.FrameLog;
-import io.vigil.core.relay.CloseCode;
 import io.vigil.core.relay.Suspicion;
 import io.vigil.core.router.Bypass;
 import io.vigil.core.session.BlockedReason;

@@ -2,7 +2,6 @@ package io.vigil.core.relay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.vigil.core.spec.Routing;
 import io.vigil.core.base.Address;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.MemoryBudget;
@@ -16,6 +15,7 @@ import io.vigil.core.session.InDoubt;
 import io.vigil.core.session.Session;
 import io.vigil.core.session.Sessions;
 import io.vigil.core.spec.Identity;
+import io.vigil.core.spec.Routing;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
