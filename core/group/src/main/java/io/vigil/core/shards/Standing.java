@@ -91,8 +91,10 @@ final class Standing {
     }
     String id = relay.shardId();
     boolean isMember =
-        (map != null && map.find(id) != null)
-            || (node.coordinator != null && node.coordinator.succession.isOrphan(id));
+        id == null // It takes this for its own group, which may not have heard from it yet.
+            ? map != null && map.shards().size() > 1
+            : (map != null && map.find(id) != null)
+                || (node.coordinator != null && node.coordinator.succession.isOrphan(id));
     return isMember ? null : "TRYAGAIN This node's group is not a shard of the deployment";
   }
 

@@ -100,6 +100,7 @@ class StreamFormatsTest {
             + "\377"
             + "\0".repeat(8);
     var replica = new ReplicationTester("replicaof h 1", "repl-diskless-load swapdb");
+    tester.run("CONFIG", "SET", "vigil-redis-version", "8");
     replica.handshake();
     replica.answer("+FULLRESYNC " + ReplicationTester.ID + " 0\r\n$" + rdb.length());
     for (int at = 0; at < rdb.length(); at += pieceBytes) {

@@ -194,6 +194,7 @@ class JoiningTest {
   void onlyGroupsInTheMapMayForward() {
     ShardNode shard = net.start("b").following(first);
     assertThat(shard.objectionToRelay(true, first.id)).isEmpty();
+    assertThat(shard.objectionToRelay(true, null)).as("a new node of this group").isEmpty();
     assertThat(shard.objectionToRelay(true, "stranger")).contains("not a shard");
   }
 

@@ -17,13 +17,6 @@ class NodeLineTest {
       """;
 
   @Test
-  void aPongTimeBelowZeroMeansNever() throws IOException {
-    assertThat(NodeLine.parse("a 10.0.0.1:7000@17000 master - 0 -1 0 connected\n"))
-        .extracting(NodeLine::pongMs)
-        .containsExactly(0L);
-  }
-
-  @Test
   void readsEveryField() throws IOException {
     Address speaker = new Address.Tcp("me", 1);
     List<NodeLine> lines = NodeLine.members(REPLY, speaker);

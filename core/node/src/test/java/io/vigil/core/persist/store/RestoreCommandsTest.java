@@ -308,7 +308,8 @@ class RestoreCommandsTest {
   }
 
   @Test
-  void onlyAPrimaryMayOmitTheChecksum() {
+  void underRedis7OnlyAPrimaryMayOmitTheChecksum() {
+    node.run("CONFIG", "SET", "vigil-redis-version", "7");
     String body = TEXT.substring(0, TEXT.length() - 8);
     node.run("RESTORE", "of a client", "0", body + "\0".repeat(8));
     node.session.becomePrimary(() -> {});
