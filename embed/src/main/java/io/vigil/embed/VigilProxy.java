@@ -174,8 +174,9 @@ public final class VigilProxy implements AutoCloseable {
     }
 
     /**
-     * Sets how long a command that has not run waits for a primary: by default 5 s, or 20 s while
-     * the network is silent. With {@code vigil-group-outage-errors yes}, it limits all commands.
+     * Sets how long a command that has not run waits for a primary: by default 5 s, and longer
+     * while the network is silent. With {@code vigil-group-outage-errors yes}, it limits all
+     * commands.
      */
     public Builder clientTimeout(Duration timeout) {
       if (timeout.compareTo(Duration.ofMillis(100)) < 0

@@ -36,7 +36,7 @@ record ProxyOptions(List<Address> nodes, List<String> directives, boolean hasBin
         --vigil-http-port PORT     Serve /health, /live and /metrics. Without --bind, on all addresses
         --vigil-group-client-timeout MS
                                    How long commands wait without a primary. If it is not
-                                   set: 5000, or 20000 in a silent network
+                                   set: 5000, and longer in a silent network
         --vigil-group-outage-errors yes
                                    Then reply with MASTERDOWN instead of closing
 

@@ -34,7 +34,7 @@ final class BouncyCastleKeys {
           };
       return key.getEncoded();
     } catch (IOException | PKCSException | RuntimeException e) { // Damage may show as any of them.
-      String advice = block.contains("ENCRYPTED") ? "; check its password: " : ": ";
+      String advice = block.contains("ENCRYPTED") ? "; check its password and cipher: " : ": ";
       throw new IOException("the key cannot be read" + advice + e.getMessage(), e);
     }
   }

@@ -129,7 +129,7 @@ class FateTest implements GroupFixture {
   }
 
   @ParameterizedTest
-  @EnumSource
+  @EnumSource(names = {"PRIMARY", "REPLICA"})
   void inALongSilenceOnlyWhatMayHaveRunGoesOnWaiting(Entry entry) {
     SimMachine machine = entry.of(scenario, group);
     RawClient writer = connect(machine);
@@ -162,7 +162,9 @@ class FateTest implements GroupFixture {
     watching.call("WATCH n");
     String large = "SET {n}k " + "x".repeat(2_000);
     caller.call("LPUSH {q}calls c", "WAIT 5 0");
+    RawClient finished = connect(machine);
     loader.call("INCR n", large);
+    finished.call("INCR n", large, large, large);
     worker.call("MULTI", large, "EXEC");
 
     majority(entry, machine).forEach(SimMachine::kill);
@@ -173,9 +175,37 @@ class FateTest implements GroupFixture {
     assertThat(watching.read(0)).contains("-MASTERDOWN");
     assertThat(queueing.send("INCR n", "EXEC").read(600)).startsWith("-MASTERDOWN");
     assertThat(caller.read(0)).startsWith("-");
-    assertThat(loader.send("INCR n").read(600)).startsWith("-MASTERDOWN");
-    assertThat(worker.send("INCR n").read(600)).isEmpty();
-    assertThat(worker.isClosed()).isTrue();
+    assertThat(loader.send("INCR n", large).read(600)).startsWith("-MASTERDOWN");
+    assertThat(finished.send("BRPOP jobs 0").read(600)).isEmpty();
+    assertThat(worker.send("MULTI", large, "EXEC").read(600)).isEmpty();
+    assertThat(List.of(worker, finished)).allMatch(RawClient::isClosed);
+  }
+
+  @Test
+  void aProxyThatHearsNoNodeOnlyWaits() {
+    SimMachine proxy = Entry.PROXY.of(scenario, group);
+    RawClient reader = connect(proxy);
+    RawClient late = connect(proxy);
+
+    dropPacketsTo(proxy, 40_000);
+    reader.send("GET n").read(30_000);
+
+    assertThat(late.send("INCR m").read(13_000)).isEqualTo(":1");
+    assertThat(reader.read(0)).isEqualTo("$-1");
+  }
+
+  @Test
+  void aPrimaryThatShutsDownWithoutASuccessorLeavesNoPopInDoubt() {
+    replicas.getFirst().kill();
+    SimMachine last = replicas.getLast();
+    last.require("CONFIG", "SET", "replica-priority", "0");
+    List<RawClient> workers = List.of(connect(last), connect(Entry.PROXY.of(scenario, group)));
+    workers.forEach(each -> each.call("BRPOP jobs 0"));
+
+    new RawClient(scenario, primary).send("SHUTDOWN");
+    scenario.run(14_000);
+
+    assertThat(workers).allMatch(each -> each.isClosed() && each.read(0).isEmpty());
   }
 
   @Test

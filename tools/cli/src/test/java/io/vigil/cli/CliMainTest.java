@@ -294,7 +294,9 @@ class CliMainTest {
     try (FakeServer server = new FakeServer("+OK\r\n")) {
       Result result = run(server, "select 5\nget a\nget a\n");
       assertThat(result.err).startsWith("Error: Server closed the connection\n");
-      assertThat(server.commands()).startsWith("select 5", "get a", "vigil why", "SELECT 5");
+      assertThat(server.commands())
+          .startsWith("select 5", "get a", "vigil why")
+          .contains("SELECT 5");
     }
   }
 

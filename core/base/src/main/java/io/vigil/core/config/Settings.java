@@ -589,7 +589,7 @@ public final class Settings {
   public final NumberDirective vigilGroupTimeoutMs =
       number("vigil-group-timeout", 100, 3_600_000, 1000);
 
-  /** Milliseconds for which commands wait for a primary; if unset, 20000 in a silent network. */
+  /** Milliseconds for which commands wait for a primary; if unset, longer in a silent network. */
   public final NumberDirective vigilGroupClientTimeoutMs =
       number("vigil-group-client-timeout", 100, 3_600_000, 5000);
 

@@ -108,7 +108,7 @@ public final class ClientInput {
     }
     if (session.attachment() != null && isIdle()) {
       pipeline = pipeline == null ? new Pipeline() : pipeline;
-      pipeline.inputBegins(session, length);
+      pipeline.inputBegins(session);
     }
     receivedBytes += length;
     if (parser == sessions.silentParser()) {
@@ -665,7 +665,8 @@ public final class ClientInput {
 
   /** True if a library that resends whole pipelines would repeat an answered write. */
   public boolean followsWrite() {
-    return !isIdle() && session.output().writesEnd > (pipeline == null ? 0 : pipeline.outputStart);
+    return !isIdle()
+        && session.output().writesEnd > (pipeline == null ? 0 : pipeline.outputStart(this));
   }
 
   private boolean isIdle() {

@@ -7,26 +7,38 @@ import io.vigil.core.spec.CommandFlag;
  * arrives in parts, each of which may be answered before the next.
  */
 final class Pipeline {
-  /** A library sends one command as a part of its own only if it is this long. */
-  private static final int SINGLE_COMMAND_PART_BYTES = 6_000;
+  /** redis-py, which resends whole pipelines, sends them in parts of about this size. */
+  private static final int FULL_PART_BYTES = 6_000;
 
-  /** Where its replies start in the output. */
-  long outputStart;
+  // Where the pipeline's replies start in the output, by the length of its latest part.
+  private long startIfShort;
+  private long startIfLong;
 
-  // The totals of the client's input before its last part.
+  // The totals of the client's input before that part.
   private long bytesBefore;
   private long commandsBefore;
 
-  /** So many bytes arrive from a client whose commands have all been answered. */
-  void inputBegins(Session session, int length) {
+  long outputStart(ClientInput input) {
+    boolean isLong = input.receivedBytes - bytesBefore >= PipelineGrace.PART_BYTES;
+    return isLong ? startIfLong : startIfShort;
+  }
+
+  /** Input arrives from a client whose commands have all been answered. */
+  void inputBegins(Session session) {
     ClientInput input = session.input();
     long bytes = input.receivedBytes - bytesBefore;
-    boolean continues =
-        bytes >= PipelineGrace.PART_BYTES
-            && (input.commandCount - commandsBefore > 1
-                ? !endedTransaction(session)
-                : bytes >= SINGLE_COMMAND_PART_BYTES && length >= PipelineGrace.PART_BYTES);
-    outputStart = continues ? outputStart : session.connection().written().writtenBytes();
+    long earlierStart = outputStart(input);
+    startIfShort = session.connection().written().writtenBytes();
+    startIfLong = startIfShort;
+    if (bytes >= PipelineGrace.PART_BYTES && !endedTransaction(session)) {
+      // A short rest follows a full part at once. Only a long one can have been held up.
+      boolean wasPipelined = input.commandCount - commandsBefore > 1;
+      boolean followsFullPart =
+          bytes >= FULL_PART_BYTES
+              && session.sessions.nowMs() - input.lastInteractionMs < PipelineGrace.PAUSE_MS;
+      startIfShort = wasPipelined && followsFullPart ? earlierStart : startIfShort;
+      startIfLong = wasPipelined || followsFullPart ? earlierStart : startIfLong;
+    }
     bytesBefore = input.receivedBytes;
     commandsBefore = input.commandCount;
   }

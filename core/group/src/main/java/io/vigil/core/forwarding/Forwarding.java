@@ -408,7 +408,6 @@ public final class Forwarding
 
   @Override
   public void beforeFlush() {
-
     Leadership leadership = replication.consensus().leadership();
     if (leadership != null && leadership != announced) {
       announced = leadership;
@@ -722,8 +721,17 @@ public final class Forwarding
     Drain.start(env, clients, timeoutMs, done);
   }
 
+  /** Before an exit: true if it has ended links, whose last frames have yet to leave. */
+  public boolean releaseRelays() {
+    boolean hadLinks = relayed.hasLinks();
+    relayed.isExiting = true;
+    relayed.closeLinks();
+    return hadLinks;
+  }
+
   /** The shutdown has been given up. */
   public void endDrain() {
+    relayed.isExiting = false;
     draining = false;
     consumers.cancel();
   }

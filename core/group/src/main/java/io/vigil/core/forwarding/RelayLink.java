@@ -71,7 +71,6 @@ final class RelayLink implements Peer, Attachment, ClientInput.Tap, Framing.Rece
   private boolean welcomed;
   private boolean hasResumed;
   private boolean wasFull;
-  private boolean hasLastFrames;
   private boolean hasEnded;
   private long heardMs;
 
@@ -430,25 +429,22 @@ final class RelayLink implements Peer, Attachment, ClientInput.Tap, Framing.Rece
   }
 
   /** Tells the relay which commands have had no effect, so that they are not in doubt. */
-  void settle() {
+  void settleAndClose() {
     for (RelayedConnection channel : channels.values()) {
       if (channel.isSettled()) {
         ReplyTable.Entry entry = node.table.entry(relayId, channel.number);
         begin().number(channel.number).number(entry == null ? 0 : entry.done);
         send(Frame.SETTLED, 0);
-        hasLastFrames = true;
       }
     }
+    String reason = "this node no longer serves";
+    closed(reason);
+    connection().writeFirst(); // A relay drops the link once it hears of the primary's end.
+    session.closeAfterReply(reason);
   }
 
   void close(String reason) {
-    if (hasLastFrames) {
-      closed(reason);
-      connection().writeFirst(); // A relay drops the link once it hears of the primary's end.
-      session.closeAfterReply(reason);
-    } else {
-      session.close(reason);
-    }
+    session.close(reason);
   }
 
   @Override

@@ -29,7 +29,6 @@ import java.util.stream.Stream;
 
 /** The primary's side of forwarding: its links from relays, and when their records are written. */
 final class RelayedClients {
-
   /** The table may take this fraction of the memory for buffers. */
   private static final int TABLE_SHARE = 8;
 
@@ -59,6 +58,9 @@ final class RelayedClients {
   private RelayedConnection longRunning;
   private RelayedConnection starting;
 
+  /** This node exits, and takes no more links. */
+  boolean isExiting;
+
   /** Why a proxy or another group's node may not forward to this one, or null. */
   Function<Greeting, String> objectionToOutsider = greeting -> null;
 
@@ -86,7 +88,7 @@ final class RelayedClients {
     if (greeting.revision() < Frame.REVISION) {
       throw new CommandError("ERR This proxy or node " + Frame.TOO_OLD);
     }
-    if (!node.leads() || node.epoch() < greeting.epoch()) {
+    if (!node.leads() || isExiting || node.epoch() < greeting.epoch()) {
       throw new CommandError("TRYAGAIN This node is not the primary");
     }
     String relayId = Greeting.idOf(greeting.secret());
@@ -142,11 +144,14 @@ final class RelayedClients {
 
   /** This node no longer serves. The relays resume their clients wherever the primary is next. */
   void closeAll() {
-    links.forEach(RelayLink::settle);
+    closeLinks();
     node.recorder.discard();
-    List.copyOf(links).forEach(link -> link.close("this node no longer serves"));
     closed.clear();
     absentSinceMs.clear();
+  }
+
+  void closeLinks() {
+    List.copyOf(links).forEach(RelayLink::settleAndClose);
   }
 
   boolean hasLinks() {

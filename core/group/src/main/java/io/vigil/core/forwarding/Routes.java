@@ -1,6 +1,7 @@
 package io.vigil.core.forwarding;
 
 import io.vigil.core.acl.AccessControl;
+import io.vigil.core.acl.LoginWords;
 import io.vigil.core.acl.User;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.ByteString;
@@ -53,7 +54,7 @@ final class Routes {
     }
     if (session.isSubscribed()
         || session.isMonitor()
-        || (session.needsAuthentication() && !logsIn(command, arguments))) {
+        || (session.needsAuthentication() && LoginWords.passwordIndex(command, arguments) == 0)) {
       return Route.LOCAL;
     }
     Routing routing = command.routing();
@@ -79,26 +80,10 @@ final class Routes {
     };
   }
 
-  private static boolean logsIn(Command command, Arguments arguments) {
-    return command.fullName().equals("auth")
-        || (command.fullName().equals("hello")
-            && IntStream.range(2, arguments.count()).anyMatch(i -> arguments.is(i, "AUTH")));
-  }
-
   /** True for an AUTH or HELLO whose password these users do not have. */
   static boolean failsToLogIn(Command command, Arguments arguments, AccessControl users) {
-    if (!logsIn(command, arguments)) {
-      return false;
-    }
-    int password =
-        command.fullName().equals("auth")
-            ? arguments.count() - 1
-            : IntStream.range(2, arguments.count())
-                    .filter(i -> arguments.is(i, "AUTH"))
-                    .findFirst()
-                    .orElseThrow()
-                + 2;
-    if (password == 0 || password >= arguments.count()) {
+    int password = LoginWords.passwordIndex(command, arguments);
+    if (password == 0) {
       return false;
     }
     User user = users.user(password == 1 ? "default" : arguments.text(password - 1));

@@ -1,5 +1,6 @@
 package io.vigil.core.proxy;
 
+import io.vigil.core.acl.LoginWords;
 import io.vigil.core.base.Address;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.config.Settings;
@@ -24,7 +25,6 @@ import io.vigil.core.spec.Routing;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 
 /** Runs every command of its clients on the primary, which also authenticates them. */
 public final class Proxy implements Relay.Site, Router.Home {
@@ -256,6 +256,11 @@ public final class Proxy implements Relay.Site, Router.Home {
   }
 
   @Override
+  public boolean hearsNoNode() {
+    return shards().stream().allMatch(KnownShard::isUnheard);
+  }
+
+  @Override
   public String problem() {
     return directory.first().problem("proxy");
   }
@@ -270,8 +275,7 @@ public final class Proxy implements Relay.Site, Router.Home {
     if (command != null
         && command.routing().kind() == Routing.Kind.LOGIN
         && session.attachment() instanceof Channel channel) {
-      channel.hasSentLogin |=
-          IntStream.range(0, arguments.count()).anyMatch(i -> arguments.is(i, "AUTH"));
+      channel.hasSentLogin |= LoginWords.passwordIndex(command, arguments) > 0;
     }
     return Route.toPrimary(command);
   }

@@ -9,7 +9,6 @@ import static io.vigil.core.relay.ConnectionState.WATCHING;
 
 import io.vigil.core.base.Arguments;
 import io.vigil.core.relay.Outcome.Outage;
-import io.vigil.core.session.PipelineGrace;
 import io.vigil.core.session.Refusal;
 import io.vigil.core.session.Session;
 import io.vigil.core.spec.Routing.Kind;
@@ -55,7 +54,7 @@ public final class Failures {
             && lane.delaysOtherShards();
     return new Outage(
         relay.reach.outageMs(relay.nowMs()),
-        relay.reach.isSilent(relay.nowMs()),
+        relay.reach.network(relay.nowMs()),
         delays || settings.vigilGroupClientTimeoutMs.isAssigned(),
         delays || settings.vigilGroupOutageErrors.get());
   }
@@ -195,10 +194,11 @@ public final class Failures {
       return false;
     }
     if (mayStay && !refusal.isInTransaction() && keepsState(channel)) {
-      boolean closesLater = site.isNode() || !outage(session, Fate.NOT_RUN).givesErrors();
-      PipelineGrace grace = closesLater ? refusal.keep(channel.ending.grace) : null;
-      if (!site.isNode() || grace != null) {
-        channel.keep(grace);
+      channel.keep(site.isNode() ? refusal.keep(channel.ending.grace) : null);
+      if (!site.isNode() || channel.ending.grace != null) {
+        if (channel.unanswered.isInDoubt()) {
+          session.output().noteWrite(); // The rest of its pipeline gets errors too.
+        }
         channel.skipUnanswered();
         session.pushed();
         return !session.isClosing();

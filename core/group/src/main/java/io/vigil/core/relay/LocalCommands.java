@@ -1,5 +1,6 @@
 package io.vigil.core.relay;
 
+import io.vigil.core.acl.LoginWords;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.session.ClientOutput.ReplyMode;
 import io.vigil.core.session.Session;
@@ -55,18 +56,12 @@ final class LocalCommands {
   /** This process's users may be outdated, so the primary checks the password again. */
   private static void noteLogin(Channel channel, Arguments command) {
     Command ran = channel.session.lastCommand();
-    switch (ran == null ? "" : ran.fullName()) {
-      case "auth" -> channel.password = command.text(command.count() - 1);
-      case "hello" -> {
-        for (int i = 2; i < command.count(); i += command.is(i, "AUTH") ? 3 : 2) {
-          channel.password = command.is(i, "AUTH") ? command.text(i + 2) : channel.password;
-        }
-      }
-      case "reset" -> {
-        channel.password = null;
-        channel.presumed = true;
-      }
-      default -> {}
+    int password = LoginWords.passwordIndex(ran, command);
+    if (password > 0) {
+      channel.password = command.text(password);
+    } else if (ran != null && ran.fullName().equals("reset")) {
+      channel.password = null;
+      channel.presumed = true;
     }
     channel.presumed &= channel.password == null;
   }

@@ -10,18 +10,20 @@ public enum Outcome {
   /** INDOUBT for each command that may have run, and MASTERDOWN for the others. */
   ERRORS;
 
-  /**
-   * A client of Redis does not notice a short silence, and a close would end a worker in the middle
-   * of its job. So the default timeout is longer while the network is only silent.
-   */
+  /** The default timeout in a silence, where Redis would go on and a close could end a worker. */
   public static final long SILENT_TIMEOUT_MS = 20_000;
 
-  /**
-   * @param isSilent the missing nodes may only be out of reach; see {@link #isSilence}
-   * @param isTimeoutSet the client timeout is not the default
-   * @param givesErrors the client wants a reason, and with a set timeout no longer wait
-   */
-  record Outage(long lastedMs, boolean isSilent, boolean isTimeoutSet, boolean givesErrors) {
+  enum Network {
+    /** The outage is known. */
+    DOWN,
+    /** See {@link #isSilence}. */
+    SILENT,
+    /** The same for all nodes, so that a client of Redis would only wait. */
+    CUT_OFF
+  }
+
+  /** With {@code givesErrors}, a client wants a reason, and with a set timeout no longer wait. */
+  record Outage(long lastedMs, Network network, boolean isTimeoutSet, boolean givesErrors) {
     boolean hasDeadline() {
       return isTimeoutSet && givesErrors;
     }
@@ -34,14 +36,18 @@ public enum Outcome {
 
   static Outcome of(Fate fate, Outage outage) {
     boolean isRetained = outage.lastedMs < Relay.RETENTION_MS;
+    boolean isSilent = outage.network != Network.DOWN && isRetained;
+    boolean isPatient = outage.network == Network.CUT_OFF && !outage.givesErrors;
     boolean waits =
         switch (fate) {
           case IDLE -> true;
           case LISTENING -> isRetained;
           case NOT_RUN, REST_NOT_RUN ->
-              outage.isSilent && !outage.isTimeoutSet && outage.lastedMs < SILENT_TIMEOUT_MS;
+              isSilent
+                  && !outage.isTimeoutSet
+                  && (isPatient || outage.lastedMs < SILENT_TIMEOUT_MS);
           case BLOCKED_POP, POP -> isRetained && !outage.hasDeadline();
-          case WRITE -> outage.isSilent && isRetained && !outage.hasDeadline();
+          case WRITE -> isSilent && !outage.hasDeadline();
         };
     return waits ? WAIT : withoutWaiting(fate, outage.givesErrors);
   }

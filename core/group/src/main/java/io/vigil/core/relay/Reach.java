@@ -1,6 +1,7 @@
 package io.vigil.core.relay;
 
 import io.vigil.core.link.LinkPolicy;
+import io.vigil.core.relay.Outcome.Network;
 
 /** Since when a relay has had no primary, and what it has promised the last one. */
 final class Reach {
@@ -20,8 +21,9 @@ final class Reach {
   private final Relay.Site site;
   private long lostMs;
 
-  /** When the network was last silent. */
+  // When the network was last silent, and when no node at all was heard.
   private long silentMs = Long.MIN_VALUE / 2;
+  private long cutOffMs = Long.MIN_VALUE / 2;
 
   /** Until then a primary may rely on this relay to keep the clients whose commands it has. */
   private long promisedUntilMs = Long.MIN_VALUE;
@@ -55,6 +57,7 @@ final class Reach {
       lostMs = Math.max(lostMs, nowMs);
     }
     silentMs = lostMs != LINKED && site.isNetworkSilent() ? nowMs : silentMs;
+    cutOffMs = silentMs == nowMs && site.hearsNoNode() ? nowMs : cutOffMs;
   }
 
   /**
@@ -82,8 +85,9 @@ final class Reach {
   }
 
   /** A silence lasts one more timeout, in which the nodes that have returned elect a primary. */
-  boolean isSilent(long nowMs) {
-    return nowMs - silentMs < site.timeoutMs();
+  Network network(long nowMs) {
+    Network heard = nowMs - silentMs < site.timeoutMs() ? Network.SILENT : Network.DOWN;
+    return nowMs - cutOffMs < site.timeoutMs() ? Network.CUT_OFF : heard;
   }
 
   /** Renews the promise, from which the primary derives its lease, and returns its end. */

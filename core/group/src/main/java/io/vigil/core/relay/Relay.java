@@ -121,6 +121,11 @@ public final class Relay implements CommandRunner {
     /** See {@link Outcome#isSilence}. */
     boolean isNetworkSilent();
 
+    /** True for a proxy that is cut off from all nodes. */
+    default boolean hearsNoNode() {
+      return false;
+    }
+
     /** For the error that they then get: why {@link #primary} is null. */
     String problem();
 

@@ -94,6 +94,11 @@ final class Backend implements Relay.Site {
   }
 
   @Override
+  public boolean hearsNoNode() {
+    return router.home.site().hearsNoNode();
+  }
+
+  @Override
   public String problem() {
     return "the shard " + shard.name() + ": " + shard.problem(isNode() ? "node" : "proxy");
   }

@@ -79,6 +79,11 @@ public final class KnownShard {
     return finder.isNetworkSilent();
   }
 
+  /** True if none of its nodes replies. */
+  public boolean isUnheard() {
+    return finder.isUnheard();
+  }
+
   /** Why there is no primary; {@code asker} is "proxy" or "node". */
   public String problem(String asker) {
     return finder.problem(asker);

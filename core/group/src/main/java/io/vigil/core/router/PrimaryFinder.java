@@ -109,12 +109,18 @@ final class PrimaryFinder {
   }
 
   boolean isNetworkSilent() {
-    long nowMs = env.clock().monotonicMs();
     List<Address> nodes = List.copyOf(learned.isEmpty() ? listed : learned);
-    long missing =
-        nodes.stream().filter(each -> !hears(each) || watches.get(each).isOverdue(nowMs)).count();
+    long missing = nodes.stream().filter(this::isMissing).count();
     long refusing = nodes.stream().filter(gone::contains).count();
     return Outcome.isSilence(nodes.size(), missing - refusing, refusing);
+  }
+
+  boolean isUnheard() {
+    return watches.keySet().stream().allMatch(this::isMissing);
+  }
+
+  private boolean isMissing(Address node) {
+    return !hears(node) || watches.get(node).isOverdue(env.clock().monotonicMs());
   }
 
   void observe(String groupId, long epoch) {

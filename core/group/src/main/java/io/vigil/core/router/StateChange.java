@@ -1,5 +1,6 @@
 package io.vigil.core.router;
 
+import io.vigil.core.acl.LoginWords;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.resp.ByteQueue;
 import io.vigil.core.spec.Routing.Kind;
@@ -207,17 +208,10 @@ final class StateChange extends Fanout {
   }
 
   private void noteLogin() {
-    if (request.is("auth")) {
-      client.lanes.password = command.text(command.count() - 1);
+    int password = LoginWords.passwordIndex(request.command, command);
+    if (password > 0) {
+      client.lanes.password = command.text(password);
       client.lanes.noteLogin(client.lanes.password);
-    }
-    for (int i = 2;
-        request.is("hello") && i < command.count();
-        i += command.is(i, "AUTH") ? 3 : 2) {
-      if (command.is(i, "AUTH")) {
-        client.lanes.password = command.text(i + 2);
-        client.lanes.noteLogin(client.lanes.password);
-      }
     }
   }
 }

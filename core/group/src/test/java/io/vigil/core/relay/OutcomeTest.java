@@ -14,6 +14,10 @@ class OutcomeTest {
     "NOT_RUN, 19, silent, WAIT",
     "NOT_RUN, 20, silent, CLOSE",
     "NOT_RUN, 5, silent set, CLOSE",
+    "NOT_RUN, 299, cut, WAIT",
+    "NOT_RUN, 300, cut, CLOSE",
+    "NOT_RUN, 5, cut set, CLOSE",
+    "NOT_RUN, 20, cut errors, ERRORS",
     "NOT_RUN, 5, errors, ERRORS",
     "REST_NOT_RUN, 5, '', ERRORS",
     "REST_NOT_RUN, 5, silent, WAIT",
@@ -36,7 +40,9 @@ class OutcomeTest {
     var outage =
         new Outcome.Outage(
             seconds * 1_000,
-            state.contains("silent"),
+            state.contains("cut")
+                ? Outcome.Network.CUT_OFF
+                : state.contains("silent") ? Outcome.Network.SILENT : Outcome.Network.DOWN,
             state.contains("set"),
             state.contains("errors"));
     assertThat(Outcome.of(fate, outage)).isEqualTo(expected);

@@ -75,12 +75,17 @@ public final class ShutdownSequence {
       done.run();
     }
 
+    /** Tells other nodes and proxies which commands have not run; true if that takes time. */
+    default boolean releaseRelays() {
+      return false;
+    }
+
     /** Announces that a save will block this node until it exits; true while that takes time. */
     default boolean announceExit() {
       return false;
     }
 
-    /** Undoes {@link #drainClients} and {@link #announceExit}: the shutdown was given up. */
+    /** Undoes the last three steps: the shutdown was given up. */
     default void admitClients() {}
   }
 
@@ -436,7 +441,10 @@ public final class ShutdownSequence {
     if (beginsToAwaitScript()) {
       return;
     }
-    if (savesAtExit() && !owner.runsScript() && owner.departure().announceExit()) {
+    Departure departure = owner.departure();
+    if (!owner.runsScript()
+        && ((!options.now() && departure.releaseRelays())
+            || (savesAtExit() && departure.announceExit()))) {
       timer = env.timers().schedule(LOOK_AGAIN_MS, this::finish);
     } else {
       exit();

@@ -241,6 +241,11 @@ class GroupMode extends NodeMode implements GroupActivity.Probes {
   }
 
   @Override
+  public boolean releaseRelays() {
+    return forwarding.releaseRelays();
+  }
+
+  @Override
   public boolean announceExit() {
     return group.exitNotice().announce();
   }

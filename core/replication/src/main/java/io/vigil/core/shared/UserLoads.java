@@ -132,7 +132,8 @@ final class UserLoads {
         state.edits.afterUsersRead(users);
       } else if (!failure.isError("INDOUBT")) {
         error =
-            "ERR No user has been changed. Run ACL LOAD on the primary, "
+            "ERR No user has been changed. If this node lacks the rights, run ACL LOAD on the"
+                + " primary, "
                 + primary
                 + ", which has replied to this node: "
                 + failure.text();

@@ -3,6 +3,7 @@ package io.vigil.admin.client;
 import io.vigil.core.base.Ascii;
 import io.vigil.core.base.Numbers;
 import io.vigil.core.env.IoError;
+import io.vigil.core.relay.Failures;
 import io.vigil.core.resp.Reply;
 import io.vigil.core.session.InDoubt;
 import io.vigil.transport.SystemErrors;
@@ -172,7 +173,7 @@ public final class RedisConnection implements Closeable {
 
   private static boolean repliesInPlain(Address.Tcp address, IOException failure) {
     try (RedisConnection probe = open(address, PLAIN_PROBE_MS)) {
-      probe.call("PING");
+      probe.call(Failures.WHY); // A proxy without a primary would not answer PING.
       return true;
     } catch (IOException e) {
       failure.addSuppressed(e);
@@ -318,6 +319,9 @@ public final class RedisConnection implements Closeable {
       return pending.tls.explain((Socket) transport, failure);
     }
     Address.Tcp address = pending.address;
+    if (failure instanceof EOFException && repliesInPlain(address, failure)) {
+      return failure;
+    }
     try (Socket socket = connect(address, TLS_PROBE_MS)) {
       return TlsClient.isSpokenOn(socket)
           ? IoError.TLS.exception(

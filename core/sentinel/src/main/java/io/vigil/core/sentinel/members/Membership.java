@@ -31,7 +31,7 @@ public final class Membership {
   /** The last state that reached the disk; the only one that others may see. */
   private MemberAgreement durable;
 
-  /** Known Sentinels that do not take part: Redis, Valkey and earlier versions of Vigil. */
+  /** Known Sentinels that do not take part: those of Redis and Valkey. */
   private final Set<String> stock = new TreeSet<>();
 
   /** Known Sentinels that a majority removed from the list. */

@@ -4,7 +4,7 @@ import io.vigil.core.sentinel.net.HelloMessage;
 
 /**
  * A hello with a signature by the group's {@code auth-pass}, for a stranded Sentinel. That one
- * reaches no data node, so it knows no other Sentinel's address. Older Sentinels ignore the
+ * reaches no data node, so it knows no other Sentinel's address. Stock Sentinels ignore the
  * message.
  *
  * <pre>
