@@ -489,6 +489,9 @@ tests:
       - {series: 'vigil_shards_member_has_primary{instance="bad", shard="d:1"}', values: 0x30}
       - {series: 'vigil_shards_cross_slot_errors_total{instance="good"}', values: 0 3x29}
       - {series: 'vigil_shards_cross_slot_errors_total{instance="bad"}', values: 0x15 1x15}
+      - {series: 'vigil_events_removed_unread_total{instance="good"}', values: 0 3x29}
+      - {series: 'vigil_events_removed_unread_total{instance="bad"}', values: 0x15 1x15}
+      - {series: 'vigil_events_dropped_total{instance="full"}', values: 0x15 1x15}
       - {series: 'vigil_shard_waiting{instance="good"}', values: 0x15 1x15}
       - {series: 'vigil_shard_waiting{instance="bad"}', values: 1x30}
       - {series: 'vigil_shards_last_loss_timestamp_seconds{instance="good"}', values: 0x30}
@@ -508,6 +511,17 @@ tests:
             exp_annotations:
               summary: "The shard of bad cannot join, or slots cannot move. Run vigil status."
               runbook: docs/shards.md#watch-or-pause-the-moves
+      - alertname: VigilEventsLost
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: bad}
+            exp_annotations:
+              summary: "An event stream of bad has lost events that were not read."
+              runbook: docs/events.md#lost-events
+          - exp_labels: {severity: warning, instance: full}
+            exp_annotations:
+              summary: "An event stream of full has lost events that were not read."
+              runbook: docs/events.md#lost-events
       - alertname: VigilCrossSlotErrors
         eval_time: 20m
         exp_alerts:

@@ -283,6 +283,13 @@ groups:
           summary: "{{ $labels.instance }} uses over 90% of its memory and does not evict."
           runbook: docs/troubleshooting.md#free-memory
 
+      - alert: VigilEventsLost
+        expr: increase(vigil_events_removed_unread_total[15m]) > 0 or increase(vigil_events_dropped_total[15m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "An event stream of {{ $labels.instance }} has lost events that were not read."
+          runbook: docs/events.md#lost-events
+
       - alert: VigilRejectedConnections
         expr: increase(redis_rejected_connections_total[10m]) > 0
         labels: {severity: warning}

@@ -138,9 +138,11 @@ public final class ConfigLoader {
     }
     text.append('\n').append(options);
     settings.savePoints.startLoading();
+    settings.vigilEventStream.loading(true);
     parse(text.toString(), file, linesOfFile);
     checkLogFile();
     settings.savePoints.endLoading();
+    settings.vigilEventStream.loading(false);
   }
 
   /**
@@ -548,6 +550,7 @@ public final class ConfigLoader {
     GroupSettings.checkWitness(settings);
     GroupSettings.requireGroupForNearCache(settings);
     GroupSettings.requireGroupForShards(settings);
+    settings.vigilEventStream.refuseWithSlots(settings);
     for (Directive directive : settings.all()) {
       String why = directive.unavailable();
       if (why != null) {

@@ -70,7 +70,7 @@ public final class ConfigRegistry {
     Object memento = directive.memento();
     String before = directive.text();
     boolean changes =
-        directive.assign(split(directive, value)) == null && !directive.text().equals(before);
+        directive.assign(directive.split(value)) == null && !directive.text().equals(before);
     directive.restore(memento);
     return changes;
   }
@@ -168,7 +168,7 @@ public final class ConfigRegistry {
     }
     for (int i = 0; i < targets.size(); i++) {
       Directive directive = targets.get(i).directive();
-      String error = directive.assign(split(directive, words.get(2 * i + 1)));
+      String error = directive.assign(directive.split(words.get(2 * i + 1)));
       if (error != null) {
         restore(targets, before);
         return failed(targets.get(i).name(), error);
@@ -215,14 +215,6 @@ public final class ConfigRegistry {
 
   private static String failed(String name, String why) {
     return "ERR CONFIG SET failed (possibly related to argument '" + name + "') - " + why;
-  }
-
-  /** A value of several words comes as one argument, cut at single blanks. */
-  private static List<String> split(Directive directive, String value) {
-    if (!directive.has(Rule.MULTIPLE)) {
-      return List.of(value);
-    }
-    return value.isEmpty() ? List.of() : List.of(value.split(" ", -1));
   }
 
   private String firstUnavailable(List<Entry> targets) {

@@ -149,6 +149,14 @@ public abstract sealed class Directive
     return has(Rule.MULTIPLE) ? "list" : "text";
   }
 
+  /** The words of a value that comes as one argument. Several are cut at single blanks. */
+  List<String> split(String value) {
+    if (!has(Rule.MULTIPLE)) {
+      return List.of(value);
+    }
+    return value.isEmpty() ? List.of() : List.of(value.split(" ", -1));
+  }
+
   /** Takes a value of one word or, with {@link Rule#MULTIPLE}, several; returns what is wrong. */
   abstract String assign(List<String> words);
 

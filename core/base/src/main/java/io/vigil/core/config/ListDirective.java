@@ -4,7 +4,13 @@ import java.util.List;
 
 /** A directive whose value is an immutable list, set from several words. */
 public abstract sealed class ListDirective<T> extends Directive
-    permits BindAddresses, GroupList, KeyPrefixes, OomScores, Percentiles, WitnessAddress {
+    permits BindAddresses,
+        EventRules,
+        GroupList,
+        KeyPrefixes,
+        OomScores,
+        Percentiles,
+        WitnessAddress {
   List<T> values;
 
   ListDirective(String name, List<T> initial) {

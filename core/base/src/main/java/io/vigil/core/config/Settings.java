@@ -617,6 +617,10 @@ public final class Settings {
   public final KeyPrefixes vigilGroupNearCache =
       groupWide(declare(new KeyPrefixes("vigil-group-near-cache")));
 
+  /** A stream, the [key events](events.md) that become its entries, and a key pattern. */
+  public final EventRules vigilEventStream =
+      groupWide(declare(new EventRules("vigil-event-stream")));
+
   /**
    * Whether the primary of a group hands over to a node with a better {@code replica-priority} once
    * that has been in sync for 10 seconds.

@@ -118,6 +118,9 @@ public final class Exposition {
           "vigil_near_cache_misses",
           "vigil_near_cache_delayed_writes",
           "vigil_near_cache_late_proxies",
+          "vigil_events_written",
+          "vigil_events_dropped",
+          "vigil_events_removed_unread",
           "vigil_abandoned_writes",
           "vigil_unanswered_closes" ->
           out.counter(name + "_total", help(name), number(value));

@@ -335,8 +335,15 @@ public final class Database {
     if (record == 0) {
       return false;
     }
+    removing(record, "del", null);
     store.remove(record);
     return true;
+  }
+
+  void removing(long record, String event, Item fieldValue) {
+    if (keyspace.settings().hasEventStreams) {
+      keyspace.effects().removing(this, record, event, fieldValue);
+    }
   }
 
   public boolean delete(Arguments words, int word) {

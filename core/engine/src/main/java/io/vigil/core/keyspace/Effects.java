@@ -31,6 +31,15 @@ public interface Effects {
   default void fieldsExpired(int database, byte[] key, List<byte[]> fields, boolean all) {}
 
   /**
+   * The one call before the fact, where {@link KeyspaceSettings#hasEventStreams} asks for it: a key
+   * is about to be deleted or to expire, or a field of it.
+   *
+   * @param event the one that usually follows
+   * @param fieldValue null for the whole key
+   */
+  default void removing(Database database, long record, String event, Item fieldValue) {}
+
+  /**
    * A key has been deleted to make room: propagate DEL or UNLINK, emit the {@code evicted} event,
    * touch watched keys.
    *

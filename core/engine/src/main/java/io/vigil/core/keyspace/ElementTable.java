@@ -4,8 +4,8 @@ import io.vigil.core.base.Invariant;
 import io.vigil.core.base.Rng;
 import io.vigil.core.structure.Table;
 import java.util.Arrays;
-import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongConsumer;
 
 /**
  * A big hash or set, or the members of a big sorted set: a table like that of the database itself.
@@ -230,10 +230,10 @@ public class ElementTable extends Structure {
   /**
    * Removes the due elements of the segment that is due first.
    *
-   * @param removed gets their keys
+   * @param removing is shown each of them just before it goes
    * @return the work done
    */
-  public long removeDue(long timeMs, List<byte[]> removed) {
+  public long removeDue(long timeMs, LongConsumer removing) {
     Records records = records();
     // What a snapshot must know of the deadlines it must know now.
     preserves();
@@ -249,7 +249,7 @@ public class ElementTable extends Structure {
       }
     }
     for (int i = 0; i < count; i++) {
-      removed.add(records.key(due[i]));
+      removing.accept(due[i]);
       remove(due[i]);
     }
     return 1 + candidates + 4L * count;

@@ -1,5 +1,6 @@
 package io.vigil.core.keyspace;
 
+import io.vigil.core.base.ByteString;
 import io.vigil.core.base.Rng;
 import io.vigil.core.structure.KeyTable;
 import io.vigil.core.structure.Table;
@@ -110,8 +111,26 @@ public final class Evictor {
     return candidateCount(database, pooledFor) > 0;
   }
 
-  private static long candidateCount(Database database, EvictionPolicy policy) {
-    return policy.onlyWithDeadline() ? database.expiry().deadlineCount() : database.size();
+  private long candidateCount(Database database, EvictionPolicy policy) {
+    long count = policy.onlyWithDeadline() ? database.expiry().deadlineCount() : database.size();
+    if (database.index() == 0 && keyspace.settings().hasEventStreams) {
+      for (ByteString name : keyspace.settings().eventStreams) {
+        long record = database.peekStored(name.array(), 0, name.length());
+        if (record != 0 && (!policy.onlyWithDeadline() || database.records().hasDeadline(record))) {
+          count--;
+        }
+      }
+    }
+    return count;
+  }
+
+  /** False for a key of an unserved slot, and for an event stream. */
+  private boolean mayGo(Database database, long record) {
+    if (database.index() == 0 && keyspace.settings().hasEventStreams) {
+      byte[] name = database.key(record);
+      return !keyspace.settings().isEventStream(name, 0, name.length);
+    }
+    return database.slotKeys().isServed(record);
   }
 
   /** Nothing was found to let go: is there anything? Keys of unserved slots stay. */
@@ -137,7 +156,7 @@ public final class Evictor {
       Database database = keyspace.database(lastDatabase);
       if (hasCandidates(database)) {
         long record = draw(database.table());
-        if (record != 0 && database.slotKeys().isServed(record)) {
+        if (record != 0 && mayGo(database, record)) {
           evict(database, record);
           return Outcome.EVICTED;
         }
@@ -198,7 +217,7 @@ public final class Evictor {
 
   /** Takes a key that was sampled into the pool, if it is better than the worst there. */
   private void offer(long record, long score) {
-    if (pooled == POOL && score <= scores[0] || !sampled.slotKeys().isServed(record)) {
+    if (pooled == POOL && score <= scores[0] || !mayGo(sampled, record)) {
       return;
     }
     long hash = sampled.records().keyHash(record);
@@ -238,7 +257,7 @@ public final class Evictor {
     long record = database.table().findHash(hashes[index]);
     boolean gone =
         record == 0
-            || !database.slotKeys().isServed(record)
+            || !mayGo(database, record)
             || pooledFor.onlyWithDeadline() && !database.records().hasDeadline(record);
     if (gone || score(usage(database, record)) < scores[index]) {
       return false;

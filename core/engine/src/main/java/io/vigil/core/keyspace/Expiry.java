@@ -3,6 +3,8 @@ package io.vigil.core.keyspace;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.Invariant;
 import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 
 /** The TTLs of one database, on keys and on fields: setting them and deleting what has expired. */
 public final class Expiry {
@@ -28,6 +30,9 @@ public final class Expiry {
 
     /** Deletes the expired fields that may not merely be hidden. Returns the record, or 0. */
     long withoutDueFields(long record);
+
+    /** Shows every stored field and its value to a visitor that keeps neither item. */
+    void forEachField(long record, BiConsumer<Item, Item> visitor);
   }
 
   Expiry(Database database, AccessClock clock, KeyspaceStats stats) {
@@ -131,6 +136,7 @@ public final class Expiry {
 
   long expire(long record) {
     byte[] key = database.records().key(record);
+    database.removing(record, "expired", null);
     database.store().remove(record);
     stats.expiredKeys++;
     database.keyspace().effects().expired(database.index(), key);
@@ -208,6 +214,13 @@ public final class Expiry {
     database.contents().fieldDeadlines--;
     database.table().replace(plain, plain);
     return plain;
+  }
+
+  /** A field is about to be removed; call in the order of the list for {@link #fieldsExpired}. */
+  public void fieldExpires(long record, Supplier<Item> value) {
+    if (database.keyspace().settings().hasEventStreams) {
+      database.removing(record, "hexpired", value.get());
+    }
   }
 
   /** Fields of a value are gone, their time had come; the last one if so said. */

@@ -354,6 +354,12 @@ public final class Keyspace {
     return database.records().allocator.canAllocate(bytes);
   }
 
+  /** As {@link #canTake} for an event's entry, which may use the room that writes leave. */
+  public boolean canTakeEvent(long bytes) {
+    long pageBytes = pool.newPageBytes(bytes + (64 << 10)); // A replica asks for this much more.
+    return pageBytes == 0 || account.committedBytes() + pageBytes <= account.eventLimitBytes();
+  }
+
   /** True if old values that the open snapshot holds are using up the last free memory. */
   public boolean isCrowdedBySnapshot() {
     long limit = account.writeLimitBytes();

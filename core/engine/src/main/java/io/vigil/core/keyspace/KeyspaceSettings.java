@@ -1,9 +1,11 @@
 package io.vigil.core.keyspace;
 
+import io.vigil.core.base.ByteString;
 import io.vigil.core.config.SearchSettings;
 import io.vigil.core.config.Settings;
 import io.vigil.core.config.TimeSeriesDefaults;
 import io.vigil.core.env.Kernels;
+import java.util.List;
 
 /** What the keyspace derives from the directives, so that no command has to parse them. */
 public final class KeyspaceSettings {
@@ -18,6 +20,12 @@ public final class KeyspaceSettings {
 
   /** True when {@link Effects} wants to know of every key that was to be read and is not there. */
   public boolean tellsMisses;
+
+  /** The keys in database 0 that take events, and are never evicted. */
+  List<ByteString> eventStreams = List.of();
+
+  /** True if there are any. {@link Effects} then sees what is about to be removed. */
+  boolean hasEventStreams;
 
   /** True under an LFU policy: access clocks count frequency, not idleness. */
   public boolean lfu;
@@ -57,6 +65,16 @@ public final class KeyspaceSettings {
     refresh();
   }
 
+  /** True if {@code vigil-event-stream} names this key of database 0 as a stream. */
+  public boolean isEventStream(byte[] key, int offset, int length) {
+    for (int i = 0; i < eventStreams.size(); i++) {
+      if (eventStreams.get(i).contentEquals(key, offset, length)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** Call after any directive has changed. */
   public void refresh() {
     config.setMaxListpackEntries.defaultTo(config.redisVersion().setMaxListpackEntries());
@@ -64,7 +82,11 @@ public final class KeyspaceSettings {
     for (NotifyClass each : NotifyClass.values()) {
       notifyClasses |= config.notifyEvents.includes(each.letter()) ? each.mask() : 0;
     }
-    tellsNewKeys = (notifyClasses & NotifyClass.NEW.mask()) != 0;
+    eventStreams = config.vigilEventStream.streams();
+    hasEventStreams = config.vigilEventStream.isSet();
+    tellsNewKeys =
+        (notifyClasses & NotifyClass.NEW.mask()) != 0
+            || config.vigilEventStream.get().stream().anyMatch(line -> line.selects("new"));
     tellsMisses = (notifyClasses & NotifyClass.KEY_MISS.mask()) != 0;
     evictionPolicy = EvictionPolicy.named(config.maxMemoryPolicy.get());
     lfu = evictionPolicy.countsFrequency();

@@ -26,6 +26,15 @@ public final class KeyspaceStats {
   /** {@code evicted_keys}. */
   public long evictedKeys;
 
+  /** {@code vigil_events_written}. */
+  public long eventsWritten;
+
+  /** {@code vigil_events_dropped}: events that their stream could not take. */
+  public long eventsDropped;
+
+  /** {@code vigil_events_removed_unread}: entries that went before a consumer group read them. */
+  public long eventsRemovedUnread;
+
   /** {@code lazyfreed_objects}: big collections whose memory was given back a step at a time. */
   public long reclaimed;
 
@@ -45,6 +54,9 @@ public final class KeyspaceStats {
     activelyExpiredKeys = 0;
     activelyExpiredFields = 0;
     evictedKeys = 0;
+    eventsWritten = 0;
+    eventsDropped = 0;
+    eventsRemovedUnread = 0;
     reclaimed = 0;
     moved = 0;
     notMoved = 0;

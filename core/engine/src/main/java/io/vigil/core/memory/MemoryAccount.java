@@ -19,6 +19,7 @@ public final class MemoryAccount {
   private long graceBytes;
   private long stateRoomBytes;
   private long withheldBytes;
+  private long eventRoomBytes;
   private long usedBytes;
   private long committedBytes;
   private long limitBytes;
@@ -77,12 +78,12 @@ public final class MemoryAccount {
    * they also leave what the overdraft lacks of 1/64 of the limit.
    */
   public long writeLimitBytes() {
-    return limitBytes - headroomBytes + graceBytes - withheldBytes;
+    return limitBytes - headroomBytes + graceBytes - withheldBytes - eventRoomBytes;
   }
 
   /** The pages above which compaction releases free ones, even if writes could take more. */
   public long targetBytes() {
-    return limitBytes - headroomBytes + graceBytes - stateRoomBytes;
+    return limitBytes - headroomBytes + graceBytes - stateRoomBytes - eventRoomBytes;
   }
 
   /**
@@ -93,6 +94,17 @@ public final class MemoryAccount {
   public void leaveRoom(long bytes, long keptBytes) {
     stateRoomBytes = bytes;
     withheldBytes = Arithmetic.clamp(Math.max(0, limitBytes - headroomBytes) - keptBytes, 0, bytes);
+  }
+
+  /** Keeps pages from writes, so that deletions and expiries can still add their events. */
+  public void leaveRoomForEvents(boolean wanted) {
+    long bytes = Math.min(Math.max(2L * Pages.PAGE_BYTES, overdraftBytes()), limitBytes / 4);
+    eventRoomBytes = wanted ? bytes : 0;
+  }
+
+  /** The limit for the entries of event streams. */
+  public long eventLimitBytes() {
+    return writeLimitBytes() + eventRoomBytes;
   }
 
   /** The part of {@link #writeLimitBytes} that only a primary's stream may use. */

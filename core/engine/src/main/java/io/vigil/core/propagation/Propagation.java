@@ -43,6 +43,10 @@ public final class Propagation {
   private int scratchLength;
   private int depth;
   private boolean hasEvents;
+
+  /** Adds the last effects of the open unit; or null. */
+  private Runnable beforeFlush;
+
   private MemoryBudget budget = new MemoryBudget();
   private long chargedBytes;
 
@@ -214,7 +218,7 @@ public final class Propagation {
     if (!isActive() || recipients == Recipients.NONE) {
       return;
     }
-    if (depth == 0 && pending.isEmpty()) {
+    if (depth == 0 && pending.isEmpty() && beforeFlush == null) {
       write(database, words, recipients);
     } else {
       keep(new Effect(database, words.retain(), recipients));
@@ -241,9 +245,17 @@ public final class Propagation {
     hasEvents = !pending.isEmpty();
   }
 
+  /**
+   * Runs {@code action} once, when the running command or its unit has ended, even if nobody
+   * records effects. Its effects go out in one transaction with the others.
+   */
+  public void beforeFlush(Runnable action) {
+    beforeFlush = action;
+  }
+
   /** After each command and each piece of housekeeping outside a unit: what is pending goes out. */
   public void flushOutsideUnit() {
-    if (depth == 0 && !pending.isEmpty()) {
+    if (depth == 0 && (beforeFlush != null || !pending.isEmpty())) {
       flush();
     }
   }
@@ -253,7 +265,7 @@ public final class Propagation {
    * met keys it was not asked about.
    */
   public void flushOneByOne() {
-    if (hasEvents) {
+    if (hasEvents || beforeFlush != null) {
       flushOutsideUnit();
     } else if (depth == 0 && !pending.isEmpty()) {
       pending.forEach(effect -> write(effect.database, effect.words, effect.recipients));
@@ -280,6 +292,11 @@ public final class Propagation {
   }
 
   private void flush() {
+    if (beforeFlush != null) {
+      Runnable action = beforeFlush;
+      beforeFlush = null;
+      action.run();
+    }
     int count = pending.size();
     if (count == 0) {
       return;

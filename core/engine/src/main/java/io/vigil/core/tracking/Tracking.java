@@ -237,7 +237,7 @@ public final class Tracking {
   }
 
   /** The client whose command runs, or null. */
-  private Session current() {
+  public Session current() {
     return running ? latest : null;
   }
 

@@ -126,6 +126,7 @@ public final class Eviction {
     long keptBytes = isEnabled() ? 0 : account.committedBytes();
     boolean obeys = replication.role.isReplica() || loading.isActive();
     account.leaveRoom(sessions.budget().stateRoomBytes(), obeys ? Long.MAX_VALUE : keptBytes);
+    account.leaveRoomForEvents(!obeys && settings.vigilEventStream.isSet());
   }
 
   /**
@@ -413,6 +414,7 @@ public final class Eviction {
         keyspace.reclaimStep(RECLAIM_UNITS);
       } else {
         Evictor.Outcome outcome = evictOne();
+        effects.completeRemovals();
         if (outcome == Evictor.Outcome.NOTHING_LEFT) {
           return State.FAILED;
         }

@@ -7,6 +7,7 @@ import io.vigil.core.command.data.EffectSink;
 import io.vigil.core.command.data.Recipients;
 import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.Effects;
+import io.vigil.core.keyspace.Item;
 import io.vigil.core.keyspace.Keyspace;
 import io.vigil.core.keyspace.NotifyClass;
 import io.vigil.core.persist.store.Persistence;
@@ -36,6 +37,12 @@ public final class NodeEffects implements EffectSink, Effects {
   private ReplyGate gate;
   private ObjLongConsumer<DataInvocation> served = (invocation, nanos) -> {};
   private Persistence persistence;
+
+  /** Null unless {@code vigil-event-stream} is set. */
+  private EventStreams streams;
+
+  /** Removals without a command have made entries, and their scope at the gate is still open. */
+  private boolean hasOpenRemovals;
 
   /** The open unit has run FLUSHALL, whose save waits for the unit's other writes. */
   private boolean unitHasFlushed;
@@ -71,7 +78,39 @@ public final class NodeEffects implements EffectSink, Effects {
 
   /** Says that no command runs: each effect is a unit of its own. */
   public void alone(boolean value) {
+    completeRemovals();
     alone = value;
+  }
+
+  public void streams(EventStreams value) {
+    streams = value;
+  }
+
+  /** Sends out the removals that wait for their entries. Call where no record is in use. */
+  public void completeRemovals() {
+    if (hasOpenRemovals) {
+      propagation.flushOutsideUnit();
+      hasOpenRemovals = false;
+      gate.end();
+    }
+  }
+
+  /** An event stream has changed. No command names it, so its readers must be made to wait. */
+  public void eventStreamChanged(byte[] key, boolean grew) {
+    gate.beginRemoval(key, 0, key.length);
+    invalidate(0, key);
+    if (grew) {
+      events.event(NotifyClass.STREAM, "xadd", 0, key, 0, key.length);
+    }
+    persistence.state().changes++;
+    gate.end();
+  }
+
+  @Override
+  public void removing(Database database, long record, String event, Item fieldValue) {
+    if (streams != null) {
+      streams.removing(database, record, event, fieldValue);
+    }
   }
 
   @Override
@@ -115,6 +154,13 @@ public final class NodeEffects implements EffectSink, Effects {
   }
 
   @Override
+  public void flushing(int database) {
+    if (streams != null && database == 0) {
+      streams.flushing();
+    }
+  }
+
+  @Override
   public void allKeysChanged() {
     tracking.allChanged();
   }
@@ -131,6 +177,19 @@ public final class NodeEffects implements EffectSink, Effects {
   public void event(
       NotifyClass type, String event, int database, byte[] key, int offset, int length) {
     events.event(type, event, database, key, offset, length);
+    if (streams != null && type != NotifyClass.KEY_MISS) {
+      boolean requested = type != NotifyClass.EXPIRED && type != NotifyClass.EVICTED;
+      streams.event(event, database, key, offset, length, requested, null);
+    }
+  }
+
+  /** An event that the expiry of fields has caused, and not a client. */
+  private void fieldEvent(
+      NotifyClass type, String event, int database, byte[] key, List<byte[]> fields) {
+    events.event(type, event, database, key, 0, key.length);
+    if (streams != null) {
+      streams.event(event, database, key, 0, key.length, false, fields);
+    }
   }
 
   @Override
@@ -248,7 +307,11 @@ public final class NodeEffects implements EffectSink, Effects {
 
   /** Only after its events, which may be effects too. */
   private void endRemoval() {
-    if (alone) {
+    if (alone && !hasOpenRemovals && streams != null && streams.hasPending()) {
+      hasOpenRemovals = true; // The caller may hold records, which an entry could move.
+      return;
+    }
+    if (alone && !hasOpenRemovals) {
       propagation.flushOutsideUnit();
     }
     gate.end();
@@ -297,9 +360,9 @@ public final class NodeEffects implements EffectSink, Effects {
     if (!tracking.isIdle()) {
       tracking.removed(key, 0, key.length);
     }
-    event(NotifyClass.HASH, "hexpired", database, key, 0, key.length);
+    fieldEvent(NotifyClass.HASH, "hexpired", database, key, fields);
     if (all) {
-      event(NotifyClass.GENERIC, "del", database, key, 0, key.length);
+      fieldEvent(NotifyClass.GENERIC, "del", database, key, null);
     }
     endRemoval();
   }

@@ -145,6 +145,9 @@ public record StatsSection(
     out.field("current_eviction_exceeded_time", eviction.exceededTime().currentMs());
     out.field("keyspace_hits", keys.hits);
     out.field("keyspace_misses", keys.misses);
+    out.field("vigil_events_written", keys.eventsWritten);
+    out.field("vigil_events_dropped", keys.eventsDropped);
+    out.field("vigil_events_removed_unread", keys.eventsRemovedUnread);
   }
 
   private static void channels(InfoText out, PubSub pubSub) {

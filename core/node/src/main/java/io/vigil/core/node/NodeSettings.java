@@ -1,10 +1,14 @@
 package io.vigil.core.node;
 
 import io.vigil.core.config.ConfigRegistry;
+import io.vigil.core.config.EventRules;
 import io.vigil.core.config.Settings;
+import io.vigil.core.execution.EventStreams;
 import io.vigil.core.persist.store.Persistence;
+import io.vigil.core.propagation.EventStore;
 import io.vigil.core.replication.backlog.BacklogSize;
 import io.vigil.core.session.ClientSettings;
+import io.vigil.core.type.builtin.BuiltinTypes;
 
 /** What a node does on CONFIG SET. Most directives need nothing here: they are read where used. */
 final class NodeSettings {
@@ -13,6 +17,7 @@ final class NodeSettings {
   static void bind(Node node) {
     ConfigRegistry registry = node.observed.config;
     registry.follow(() -> derive(node, node.settings));
+    bindEventStreams(node, registry);
     registry.onChange(
         "maxclients", () -> ClientSettings.tooManyClients(node.settings, node.env.host()));
     registry.onChange("appendonly", () -> applyAppendOnly(node));
@@ -24,6 +29,15 @@ final class NodeSettings {
     registry.afterChange("requirepass", node.access()::applyRequiredPassword);
     registry.afterChange("vigil-group-durability", node.settings::durabilityChanged);
     registry.afterChange("aof-disable-auto-gc", node.aof::deleteHistory);
+  }
+
+  private static void bindEventStreams(Node node, ConfigRegistry registry) {
+    EventStore store = BuiltinTypes.eventStore(node.keyspace.database(0), node.propagation);
+    EventStreams streams =
+        new EventStreams(node.services, node.keyspace, node.propagation, node.loading, store);
+    streams.bind(node.effects::eventStreamChanged, node.core::serveBetweenCommands);
+    registry.follow(() -> node.effects.streams(streams.refresh() ? streams : null));
+    registry.onChange(EventRules.NAME, streams::objection);
   }
 
   private static void derive(Node node, Settings settings) {

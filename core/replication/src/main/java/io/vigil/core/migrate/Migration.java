@@ -196,7 +196,9 @@ final class Migration implements RespLink.Events {
     command.gate.wrote();
     if (!request.copy() && !moved.isEmpty()) {
       if (command.roleChanges == roleChangesAtStart) {
+        command.effects.retries(reply.session()); // The deletions are this client's.
         deleteMoved();
+        command.effects.retried();
       } else {
         error = ROLE_CHANGED;
       }

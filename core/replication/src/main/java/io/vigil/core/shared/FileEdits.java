@@ -262,7 +262,8 @@ final class FileEdits {
   boolean isEdited(String name, String value) {
     List<String> known = file.digests.get(name);
     if (Kind.SETTING.includes(name) && (known == null || value == null)) {
-      if (Kind.SETTING.id(name).equals(settings.vigilGroupNearCache.name())) {
+      if (Kind.SETTING.id(name).equals(settings.vigilGroupNearCache.name())
+          || Kind.SETTING.id(name).equals(settings.vigilEventStream.name())) {
         return value != null && !value.isEmpty();
       }
       if (Kind.SETTING.id(name).equals(settings.vigilShardsSplitMset.name())) {

@@ -44,6 +44,10 @@ public final class ServerTarget implements AutoCloseable {
 
   private List<Transfer> transfers;
   private boolean closes;
+
+  /** True if expired keys are restored too, so that the target makes their events once it opens. */
+  private boolean keepsExpired;
+
   private long expired;
   private long evicted;
 
@@ -220,9 +224,10 @@ public final class ServerTarget implements AutoCloseable {
     evictedBefore.clear();
     router.retry(this::countEvictions);
     expired = 0;
+    router.retry(() -> keepsExpired = closes && shared.hasEventStreams());
     progress.begin("Restoring keys", dataset.keys());
     for (Transfer transfer : transfers) {
-      if (Dataset.isExpired(transfer.entry())) {
+      if (!keepsExpired && Dataset.isExpired(transfer.entry())) {
         expired++;
       } else {
         transfer.run(router, valueNotes);
@@ -232,7 +237,7 @@ public final class ServerTarget implements AutoCloseable {
     Batch batch = new Batch(router, true);
     dataset.forEachSmall(
         entry -> {
-          if (Dataset.isExpired(entry)) {
+          if (!keepsExpired && Dataset.isExpired(entry)) {
             expired++;
           } else {
             batch.add(entry, entry.restore(entry.key(), entry.expiryMs()));

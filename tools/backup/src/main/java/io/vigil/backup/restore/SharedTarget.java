@@ -7,6 +7,7 @@ import io.vigil.admin.client.Address;
 import io.vigil.admin.discovery.Connector;
 import io.vigil.admin.discovery.Primary;
 import io.vigil.admin.discovery.Sample;
+import io.vigil.core.config.EventRules;
 import io.vigil.core.resp.Reply;
 import io.vigil.core.shared.SharedValues;
 import java.io.IOException;
@@ -96,6 +97,14 @@ public final class SharedTarget {
       names.add(replication);
     }
     return names;
+  }
+
+  /** False also if the target does not let this user ask. */
+  boolean hasEventStreams() throws IOException {
+    Address address = router.primaries().getFirst().address();
+    Reply reply = router.call(address, rawWords("CONFIG", "GET", EventRules.NAME));
+    List<Reply> pair = Router.isDenial(reply) ? List.of() : Connector.checked(reply).elements();
+    return !pair.isEmpty() && pair.get(1).bytes().length > 0;
   }
 
   /** Null if the server has no such directive. */

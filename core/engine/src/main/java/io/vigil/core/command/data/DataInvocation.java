@@ -749,6 +749,12 @@ public final class DataInvocation extends Invocation {
     sink.modifiedDatabase(database, replacement);
   }
 
+  /** As {@link #modifiedDatabase}, for a database whose keys are about to be deleted. */
+  public void flushing(int database) {
+    sink.flushing(database);
+    sink.modifiedDatabase(database, -1);
+  }
+
   /** All keys of a database, or of all, are other ones or gone. */
   public void allKeysChanged() {
     sink.allKeysChanged();

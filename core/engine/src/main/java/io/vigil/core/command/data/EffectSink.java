@@ -26,6 +26,9 @@ public interface EffectSink extends Watches.Keys {
    */
   void modifiedDatabase(int database, int replacement);
 
+  /** A client is about to empty a database. */
+  default void flushing(int database) {}
+
   /**
    * All keys of a database, or of all, are other ones or gone: copies of values that clients keep
    * are void.

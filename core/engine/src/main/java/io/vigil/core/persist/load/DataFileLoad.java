@@ -135,7 +135,8 @@ final class DataFileLoad extends DataFileVisitor {
         && facts().view().isEmpty()
         && entry.deadlineMs() != RdbEntry.NONE
         && entry.deadlineMs() < nowMs
-        && !loading.hasIndexes()) {
+        && !loading.hasIndexes()
+        && !makesEvents()) {
       expired++;
       if (facts().knowsHistory()) {
         owner.expired(entry.database(), entry.key());
@@ -143,5 +144,10 @@ final class DataFileLoad extends DataFileVisitor {
       return false;
     }
     return super.wants(entry);
+  }
+
+  /** True if expired keys must be loaded, so that their removal can make an entry. */
+  private boolean makesEvents() {
+    return persistence.settings().vigilEventStream.isSet() || facts().hasEventRules();
   }
 }

@@ -1,6 +1,8 @@
 package io.vigil.core.persist.store;
 
 import io.vigil.core.base.Numbers;
+import io.vigil.core.base.SharedRecord;
+import io.vigil.core.config.EventRules;
 import io.vigil.core.env.Log;
 import io.vigil.core.propagation.Position;
 
@@ -10,6 +12,9 @@ import io.vigil.core.propagation.Position;
 public final class FileFacts {
   /** Valkey's field for the slots that are moving key by key. */
   public static final String OPEN_SLOTS = "cluster-slot-states";
+
+  private static final String EVENT_RULES =
+      new SharedRecord("config:" + EventRules.NAME, null).field();
 
   private final Log log;
   private final long nowMs;
@@ -21,6 +26,7 @@ public final class FileFacts {
   private Position position;
   private String view = "";
   private String openSlots = "";
+  private boolean hasEventRules;
 
   public FileFacts(Log log, long nowMs) {
     this.log = log;
@@ -50,11 +56,17 @@ public final class FileFacts {
         }
       }
       default -> {
+        hasEventRules |= name.equals(EVENT_RULES) && !value.isEmpty();
         if (name.startsWith("%")) {
           log.notice("RDB '" + name + "': " + value);
         }
       }
     }
+  }
+
+  /** True if the file's shared settings turn event streams on. */
+  public boolean hasEventRules() {
+    return hasEventRules;
   }
 
   /** The memory that the data took where the file was written; 0 if it does not say. */

@@ -1,5 +1,8 @@
 package io.vigil.core.type.builtin;
 
+import io.vigil.core.keyspace.Database;
+import io.vigil.core.propagation.EventStore;
+import io.vigil.core.propagation.Propagation;
 import io.vigil.core.type.DataTypes;
 import io.vigil.core.type.array.ArrayType;
 import io.vigil.core.type.hash.HashType;
@@ -11,6 +14,7 @@ import io.vigil.core.type.probabilistic.CuckooType;
 import io.vigil.core.type.probabilistic.TDigestType;
 import io.vigil.core.type.probabilistic.TopKType;
 import io.vigil.core.type.set.SetType;
+import io.vigil.core.type.stream.EventEntries;
 import io.vigil.core.type.stream.StreamType;
 import io.vigil.core.type.timeseries.TimeSeriesType;
 import io.vigil.core.type.vectorset.VectorSetType;
@@ -38,4 +42,9 @@ public final class BuiltinTypes {
               new VectorSetType()));
 
   private BuiltinTypes() {}
+
+  /** What writes key events into the streams of a database. */
+  public static EventStore eventStore(Database database, Propagation propagation) {
+    return new EventEntries(database, propagation);
+  }
 }

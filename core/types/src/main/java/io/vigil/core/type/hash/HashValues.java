@@ -20,6 +20,7 @@ import io.vigil.core.keyspace.ValueType;
 import io.vigil.core.structure.Listpack;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiConsumer;
 
 /**
  * Hashes of one database.
@@ -270,6 +271,11 @@ public final class HashValues extends CollectionValues implements Expiry.Fields 
     void field(Item field, Item value, long deadlineMs);
   }
 
+  @Override
+  public void forEachField(long record, BiConsumer<Item, Item> visitor) {
+    forEachStored(record, (field, value, deadlineMs) -> visitor.accept(field, value));
+  }
+
   /** Shows every field as it is stored, also those that are due. */
   public void forEachStored(long record, StoredVisitor visitor) {
     Item field = new Item();
@@ -462,6 +468,7 @@ public final class HashValues extends CollectionValues implements Expiry.Fields 
   private long removeExpired(long record, List<byte[]> fields) {
     // Those who find the hash for reading remove due fields too.
     database.contents().sizes.lend(record);
+    fields.forEach(field -> database.expiry().fieldExpires(record, () -> stored(record, field)));
     boolean all = fields.size() == count(record);
     long current = at(record);
     for (int i = 0; i < fields.size() && !all; i++) {
@@ -497,7 +504,13 @@ public final class HashValues extends CollectionValues implements Expiry.Fields 
     if (isBig(record)) {
       database.contents().sizes.lend(record);
       ElementTable table = table(record);
-      long work = table.removeDue(nowMs, due);
+      long work =
+          table.removeDue(
+              nowMs,
+              element -> {
+                due.add(records().key(element));
+                database.expiry().fieldExpires(record, () -> table.value(element, new Item()));
+              });
       boolean all = table.count() == 0;
       database.expiry().fieldsExpired(record, due, all);
       if (!all) {

@@ -165,8 +165,7 @@ final class StreamCommands {
     }
     StreamId id;
     if (given == null) {
-      long nowMs = call.nowMs();
-      id = Long.compareUnsigned(nowMs, last.ms()) > 0 ? new StreamId(nowMs, 0) : last.next();
+      id = last.nextAt(call.nowMs());
     } else if (given.hasSeq() || given.id().ms() != last.ms()) {
       id = given.id();
     } else if (last.seq() == -1) {

@@ -45,6 +45,11 @@ public record StreamId(long ms, long seq) implements Comparable<StreamId> {
     return seq == -1 ? new StreamId(ms + 1, 0) : new StreamId(ms, seq + 1);
   }
 
+  /** The ID that the server gives an entry which follows this one at a time. */
+  StreamId nextAt(long nowMs) {
+    return Long.compareUnsigned(nowMs, ms) > 0 ? new StreamId(nowMs, 0) : next();
+  }
+
   /** The ID before this one; the greatest one before the least. */
   public StreamId previous() {
     return seq == 0 ? new StreamId(ms - 1, -1) : new StreamId(ms, seq - 1);

@@ -49,7 +49,7 @@ public final class DatabaseCommands {
 
   static void flushDatabase(DataInvocation call) {
     requireMode(call);
-    call.modifiedDatabase(call.databaseIndex(), -1);
+    call.flushing(call.databaseIndex());
     call.allKeysChanged();
     call.dirty(call.database().flush());
     // Replicas must flush also where this database was empty.
@@ -81,7 +81,7 @@ public final class DatabaseCommands {
   static void flushAll(DataInvocation call) {
     requireMode(call);
     for (int i = 0; i < call.databaseCount(); i++) {
-      call.modifiedDatabase(i, -1);
+      call.flushing(i);
     }
     call.allKeysChanged();
     long removed = call.keyspace().flushAll();
