@@ -45,6 +45,8 @@ import java.util.function.LongFunction;
  *
  * <p>{@code --search} checks search indexes through faults ({@link SearchWorld}).
  *
+ * <p>{@code --events} compares an event stream with the changes ({@link EventWorld}).
+ *
  * <p>{@code --cache} adds caching proxies to groups, shards and sites ({@link CacheSeeds}).
  *
  * <p>{@code --witness} gives the groups of several worlds a witness ({@link WitnessSeeds}).
@@ -66,6 +68,7 @@ public final class SimMain {
           "--sick",
           "--copies",
           "--search",
+          "--events",
           "--cache",
           "--witness",
           "--strong",
@@ -141,6 +144,8 @@ public final class SimMain {
       summary = shards(range[0], range[1], words);
     } else if (words.contains("--search")) {
       summary = search(range[0], range[1], words);
+    } else if (words.contains("--events")) {
+      summary = events(range[0], range[1], words);
     } else if (words.contains("--cache")) {
       summary = cache(range[0], range[1], words);
     } else if (words.contains("--witness")) {
@@ -300,6 +305,17 @@ public final class SimMain {
         options,
         new SearchWorld.Counts(),
         (seed, loud) -> new SearchWorld(seed, loud).run());
+  }
+
+  /** Runs seeds of a group with an event stream. */
+  static Summary<EventWorld.Counts> events(long first, long last, List<String> options) {
+    return seeds(
+        "--events ",
+        first,
+        last,
+        options,
+        new EventWorld.Counts(),
+        (seed, loud) -> new EventWorld(seed, loud).run());
   }
 
   /** Runs seeds with caching proxies. */
