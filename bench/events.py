@@ -135,15 +135,13 @@ def expiry(args: argparse.Namespace) -> None:
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--vigil", default="bin/vigil-server")
-    parser.add_argument("--before", help="the server of a build without event streams; adds the rows of off")
-    parser.add_argument("--valkey", help="valkey-server; adds the rows of expiry")
+    parser.add_argument("--before", default="bin/vigil-server", help="for off: the server of a build without event streams")
+    parser.add_argument("--valkey", default="valkey-server")
+    parser.add_argument("--only", default="off,write,expiry")
     parser.add_argument("--rounds", type=int, default=9)
     args = parser.parse_args()
-    if args.before:
-        off(args)
-    write(args)
-    if args.valkey:
-        expiry(args)
+    for name in args.only.split(","):
+        {"off": off, "write": write, "expiry": expiry}[name](args)
 
 
 if __name__ == "__main__":

@@ -35,6 +35,22 @@ final class EventSimulatorTest {
   }
 
   @Test
+  void aMigratedKeyIsDeletedByItsClientAndWakesTheConsumer() {
+    Scenario scenario = new Scenario(1);
+    SimMachine source = scenario.server("10.0.0.1", "vigil-event-stream events del * values");
+    scenario.server("10.0.0.2");
+    scenario.run(100);
+    source.require("SET", "k", "v");
+    try (SimClient consumer = source.connect()) {
+      consumer.send("XREAD", "BLOCK", "0", "STREAMS", "events", "0");
+      source.require("MIGRATE", "10.0.0.2", "6379", "k", "0", "1000");
+      assertThat(SimClient.text(consumer.read()))
+          .contains("event, del, key, k, db, 0, user, default, client, " + Scenario.CLIENT)
+          .contains("type, string, value, v");
+    }
+  }
+
+  @Test
   void underSentinelTheNextPrimaryReportsAKeyThatWasStillStored() {
     Scenario scenario = new Scenario(1);
     String config = "vigil-event-stream events expired,del *\nreplica-read-only no";
