@@ -1,5 +1,7 @@
 package io.vigil.server;
 
+import io.vigil.core.base.Address;
+import io.vigil.core.acl.AuditLog;
 import io.vigil.admin.discovery.Insider;
 import io.vigil.admin.doctor.Doctor;
 import io.vigil.core.base.JsonObject;
@@ -41,8 +43,13 @@ final class ConsoleData {
     history.enable(on);
   }
 
-  boolean admits(ConsoleLogin login) {
-    return telemetry.opensConsole(login);
+  /** A browser first asks without a login, which is no failure. */
+  boolean admits(ConsoleLogin login, Address browser) {
+    boolean opens = telemetry.opensConsole(login);
+    if (!opens && !login.equals(ConsoleLogin.NONE)) {
+      telemetry.access().auditFailedLogin(login.user(), new AuditLog.Place(browser.joined(), null));
+    }
+    return opens;
   }
 
   Supplier<JsonObject> status(String group) {

@@ -1,5 +1,6 @@
 package io.vigil.server;
 
+import io.vigil.core.base.Address;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsServer;
@@ -273,9 +274,11 @@ final class HttpDoor {
     if (console == null) {
       return new Answer(404, PLAIN, PROXY_PATHS);
     }
-    if (own.password() == null && !exchange.getRemoteAddress().getAddress().isLoopbackAddress()) {
+    InetSocketAddress remote = exchange.getRemoteAddress();
+    if (own.password() == null && !remote.getAddress().isLoopbackAddress()) {
+      Address browser = new Address(remote.getAddress().getHostAddress(), remote.getPort());
       Optional<Boolean> admitted =
-          inCore(() -> console.admits(HttpPassword.loginIn(authorization)));
+          inCore(() -> console.admits(HttpPassword.loginIn(authorization), browser));
       if (!admitted.orElse(false)) {
         return admitted.isPresent() ? UNAUTHORIZED : TIMEOUT;
       }

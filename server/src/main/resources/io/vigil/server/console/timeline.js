@@ -41,11 +41,14 @@ function stepRow(step, index, steps) {
   );
 }
 
-function timeline(failover, index, { nowMs, wallMs, nodes }) {
+const dated = (ms) => `${new Date(ms).toLocaleDateString([], { dateStyle: "medium" })}, ${clock(ms)}`;
+const startOf = ({ startedMs, steps }, { nowMs, wallMs }) => startedMs ?? wallMs - nowMs + steps[0].atMs;
+
+function timeline(failover, index, status) {
+  const { nowMs, nodes } = status;
   const { from, to, steps, reason, leader, recorder, startedMs } = failover;
-  const startedAt = startedMs ?? wallMs - nowMs + steps[0].atMs;
   const key = `${from} ${startedMs ?? steps[0].atMs}`;
-  const when = `${new Date(startedAt).toLocaleDateString([], { dateStyle: "medium" })}, ${clock(startedAt)}`;
+  const when = dated(startOf(failover, status));
   const shard = nodes.find((node) => node.address === (to ?? from))?.shard;
   const summary = el(
     "summary",
@@ -64,13 +67,21 @@ function timeline(failover, index, { nowMs, wallMs, nodes }) {
   return details;
 }
 
+function auditList(lines) {
+  const row = ({ timeMs, node, text }) => el("li", el("code", text), el("span.muted", dated(timeMs), node && ` · logged by ${node}`));
+  return lines.length > 0 && el("ul.audit", lines.map(row));
+}
+
+/** Shows the failovers, and between them the audit lines, newest first. */
 export function showFailovers(status) {
-  const timelines = (status.failovers ?? []).map((each, index) => timeline(each, index, status));
+  const lines = [...(status.audit ?? [])];
+  const takeAfter = (ms) => lines.splice(0, lines.filter((line) => line.timeMs > ms).length);
+  const timelines = (status.failovers ?? []).flatMap((each, index) => [auditList(takeAfter(startOf(each, status))), timeline(each, index, status)]);
   const empty =
     status.mode === "standalone"
       ? "Sentinels record failovers. Open a Sentinel's console to see them and the whole group."
       : status.activity
-        ? "None that a running node remembers."
-        : "None since this node started.";
-  render(byId("failovers"), timelines.length > 0 ? timelines : el("p.muted", empty));
+        ? "No failover that a running node remembers."
+        : "No failover since this node started.";
+  render(byId("failovers"), timelines.length > 0 ? timelines : el("p.muted", empty), auditList(lines));
 }

@@ -29,6 +29,7 @@ public final class InfoRegistry {
           "Commandstats",
           "Errorstats",
           "Latencystats",
+          "Userstats",
           "Cluster",
           "Keyspace",
           "Keysizes",
@@ -39,7 +40,7 @@ public final class InfoRegistry {
    * Redis 7.2 take every line that begins with db for one of the section keyspace.
    */
   private static final List<String> NOT_BY_DEFAULT =
-      List.of("tls", "commandstats", "latencystats", "keysizes", "search");
+      List.of("tls", "commandstats", "latencystats", "userstats", "keysizes", "search");
 
   private final Map<String, Section> sections = new LinkedHashMap<>();
 

@@ -1,5 +1,6 @@
 package io.vigil.core.acl;
 
+import io.vigil.core.env.Log;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.Ascii;
 import io.vigil.core.base.MemoryBudget;
@@ -52,6 +53,7 @@ public final class AccessControl {
   private final RuleText text;
   private final Users users;
   private final AclLog log;
+  private final AuditLog audit;
   private final PortableUsers portable;
   private boolean loaded;
   private boolean fileDefinesDefaultUser;
@@ -84,6 +86,7 @@ public final class AccessControl {
                 Math.min(
                     settings.aclLogMaxLen.get(),
                     sessions.budget().logBytes() / (3 * AclLog.MOST_CHARACTERS)));
+    this.audit = new AuditLog(env);
     User initial = rules.newUser(Users.DEFAULT);
     initial.become(rules.newDefaultUser());
     this.users = new Users(sessions, initial);
@@ -339,6 +342,16 @@ public final class AccessControl {
     AclLog.Context context =
         session.inTransaction() ? AclLog.Context.MULTI : AclLog.Context.TOPLEVEL;
     record("auth", context, command, name, session);
+    auditFailedLogin(name, AuditLog.Place.of(session.connection()));
+  }
+
+  /** A name that no user has is hidden, because it may be a password in the wrong place. */
+  public void auditFailedLogin(String name, AuditLog.Place place) {
+    audit.failedLogin(users.named(name) == null ? Log.REDACTED : name, place);
+  }
+
+  public AuditLog audit() {
+    return audit;
   }
 
   /**

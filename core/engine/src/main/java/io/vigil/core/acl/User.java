@@ -1,5 +1,6 @@
 package io.vigil.core.acl;
 
+import io.vigil.core.observe.UserUsage;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.RedisVersion;
 import io.vigil.core.spec.Command;
@@ -39,6 +40,7 @@ public final class User implements Identity {
   private final FoundKeys found = new FoundKeys();
   private final Set<String> passwords = new LinkedHashSet<>();
   private final List<Selector> selectors = new ArrayList<>(1);
+  private final UserUsage usage = new UserUsage();
   private boolean enabled;
   private boolean noPassword;
   private Sanitizing sanitizing = Sanitizing.UNSAID;
@@ -79,6 +81,11 @@ public final class User implements Identity {
   @Override
   public String name() {
     return name;
+  }
+
+  @Override
+  public UserUsage usage() {
+    return usage;
   }
 
   @Override

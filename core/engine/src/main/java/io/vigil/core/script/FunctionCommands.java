@@ -18,6 +18,7 @@ import static io.vigil.core.spec.CommandFlag.STALE;
 import static io.vigil.core.spec.CommandFlag.WRITE;
 import static io.vigil.core.spec.CommandSpec.command;
 
+import io.vigil.core.spec.Audit;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.Glob;
 import io.vigil.core.base.MemoryBudget;
@@ -132,7 +133,8 @@ final class FunctionCommands {
     return changing("load", -3)
         .flags(DENYOOM)
         .arguments(flag("replace", "REPLACE").optional(), arg("function-code", STRING))
-        .summary("Loads a library of functions.")
+        .audit(Audit.showing(0))
+.summary("Loads a library of functions.")
         .complexity("O(N) for N bytes of source")
         .handler((DataInvocation in) -> load(in));
   }
@@ -156,7 +158,8 @@ final class FunctionCommands {
   private CommandSpec delete() {
     return changing("delete", 3)
         .arguments(arg("library-name", STRING))
-        .summary("Deletes a library of functions.")
+        .audit(Audit.ALWAYS)
+.summary("Deletes a library of functions.")
         .complexity("O(1)")
         .handler((DataInvocation in) -> delete(in));
   }
@@ -174,7 +177,8 @@ final class FunctionCommands {
   private CommandSpec flush() {
     return changing("flush", -2)
         .arguments(oneOf("async", flag("async", "ASYNC"), flag("sync", "SYNC")).optional())
-        .summary("Deletes all functions.")
+        .audit(Audit.ALWAYS)
+.summary("Deletes all functions.")
         .complexity("O(N) for N functions")
         .handler((DataInvocation in) -> flush(in));
   }
@@ -208,7 +212,8 @@ final class FunctionCommands {
                     flag("append", "APPEND"),
                     flag("replace", "REPLACE"))
                 .optional())
-        .summary("Restores function libraries from a FUNCTION DUMP payload.")
+        .audit(Audit.showing(0))
+.summary("Restores function libraries from a FUNCTION DUMP payload.")
         .complexity("O(N) for N functions in the value")
         .handler((DataInvocation in) -> restore(in));
   }
@@ -248,7 +253,8 @@ final class FunctionCommands {
         .routing(Routing.of(Kind.INTERRUPT).localIfReadOnly())
         .flags(NOSCRIPT, ALLOW_BUSY)
         .tips("request_policy:all_shards", "response_policy:one_succeeded")
-        .summary("Kills the running function unless it has written data.")
+        .audit(Audit.ALWAYS)
+.summary("Kills the running function unless it has written data.")
         .complexity("O(1)")
         .handler(
             (DataInvocation in) -> {

@@ -9,6 +9,7 @@ import static io.vigil.core.spec.CommandFlag.NOSCRIPT;
 import static io.vigil.core.spec.CommandFlag.STALE;
 import static io.vigil.core.spec.CommandSpec.command;
 
+import io.vigil.core.spec.Audit;
 import io.vigil.core.command.common.Help;
 import io.vigil.core.command.common.Invocation;
 import io.vigil.core.spec.AclCategory;
@@ -144,7 +145,8 @@ final class ScriptCommand {
         .history("6.2.0", "Accepts ASYNC and SYNC.")
         .arguments(
             oneOf("async", flag("async", "ASYNC"), flag("sync", "SYNC")).since("6.2.0").optional())
-        .summary("Clears the script cache.")
+        .audit(Audit.ALWAYS)
+.summary("Clears the script cache.")
         .complexity("O(N) for N scripts in the cache")
         .handler((Invocation in) -> flush(in));
   }
@@ -163,7 +165,8 @@ final class ScriptCommand {
         .routing(Routing.of(Kind.INTERRUPT).localIfReadOnly())
         .flags(ALLOW_BUSY)
         .tips("request_policy:all_shards", "response_policy:one_succeeded")
-        .summary("Kills the running script unless it has written data.")
+        .audit(Audit.ALWAYS)
+.summary("Kills the running script unless it has written data.")
         .complexity("O(1)")
         .handler(
             (Invocation in) -> {

@@ -1,5 +1,6 @@
 package io.vigil.core.session;
 
+import io.vigil.core.observe.UserUsage;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.env.Connection;
 import io.vigil.core.env.ConnectionEvents;
@@ -58,6 +59,9 @@ public final class Session extends ClientState implements ConnectionEvents {
   private boolean closing;
   private boolean closeAfterReply;
   private String failure;
+
+  private long chargedInputBytes;
+  private long chargedOutputBytes;
 
   /** The time that its command has taken in earlier slices. */
   public long slicedNanos;
@@ -425,6 +429,31 @@ public final class Session extends ClientState implements ConnectionEvents {
   @Override
   public Connection connection() {
     return connection;
+  }
+
+  /**
+   * Adds the traffic since the last call to its user's usage, and returns that. Null for a link
+   * between nodes, and before a login.
+   */
+  public UserUsage chargeTraffic() {
+    if (origin != Origin.CLIENT
+        || peer != null
+        || input.isDiverted()
+        || isNodeLink()
+        || needsAuthentication()) {
+      return null;
+    }
+    UserUsage usage = identity().usage();
+    if (usage != null && client == null) { // A lane's traffic is also its client's.
+      // Both positions go back with a command that starts over.
+      long inputBytes = Math.max(chargedInputBytes, input.consumedBytes());
+      long outputBytes = Math.max(chargedOutputBytes, connection.written().writtenBytes());
+      usage.inputBytes += inputBytes - chargedInputBytes;
+      usage.outputBytes += outputBytes - chargedOutputBytes;
+      chargedInputBytes = inputBytes;
+      chargedOutputBytes = outputBytes;
+    }
+    return usage;
   }
 
   /** True for a client that has connected to another node, or to a proxy. */

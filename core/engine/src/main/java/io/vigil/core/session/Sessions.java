@@ -301,7 +301,8 @@ public final class Sessions {
       return own;
     }
     String machine = relay.remoteAddress();
-    return machine.substring(0, machine.lastIndexOf(':')) + own.substring(own.lastIndexOf(':'));
+    int colon = own.lastIndexOf(':'); // A relay may report any text.
+    return machine.substring(0, machine.lastIndexOf(':')) + (colon < 0 ? ":0" : own.substring(colon));
   }
 
   /** Another loopback address, such as 127.0.0.2, has been chosen to tell a client apart. */

@@ -51,6 +51,7 @@ public final class CommandSpec {
   private final String deprecatedSince;
   private final String replacedBy;
   private final boolean systemCommand;
+  private final Audit audit;
   private final Handler<CommandContext> handler;
 
   /** A line of a command's history. */
@@ -101,6 +102,7 @@ public final class CommandSpec {
     deprecatedSince = builder.deprecatedSince;
     replacedBy = builder.replacedBy;
     systemCommand = builder.systemCommand;
+    audit = builder.audit;
     handler = builder.handler;
   }
 
@@ -135,6 +137,7 @@ public final class CommandSpec {
     deprecatedSince = original.deprecatedSince;
     replacedBy = original.replacedBy;
     systemCommand = original.systemCommand;
+    audit = original.audit;
     this.handler = handler;
   }
 
@@ -313,6 +316,11 @@ public final class CommandSpec {
     return systemCommand;
   }
 
+  /** As declared, or else as its flags and categories imply. */
+  public Audit audit() {
+    return audit == null ? Audit.impliedBy(this) : audit;
+  }
+
   /** The body; null for a container that has only subcommands. */
   public Handler<CommandContext> handler() {
     return handler;
@@ -349,6 +357,7 @@ public final class CommandSpec {
     private String deprecatedSince;
     private String replacedBy;
     private boolean systemCommand;
+    private Audit audit;
     private Handler<CommandContext> handler;
 
     private Builder(String name) {
@@ -477,6 +486,12 @@ public final class CommandSpec {
 
     public Builder systemCommand() {
       systemCommand = true;
+      return this;
+    }
+
+    /** Needed where the flags imply the wrong one, or an argument may be secret or user data. */
+    public Builder audit(Audit value) {
+      audit = value;
       return this;
     }
 

@@ -1,5 +1,6 @@
 package io.vigil.core.spec;
 
+import io.vigil.core.observe.UserUsage;
 import io.vigil.core.base.Arguments;
 
 /**
@@ -46,6 +47,11 @@ public interface Identity {
 
   /** True if it may change a node's role or, on a Sentinel, ask for a vote. */
   boolean mayActAsSentinel();
+
+  /** Null unless it is an ACL user. */
+  default UserUsage usage() {
+    return null;
+  }
 
   /** Allowed everything. */
   final class Unbounded implements Identity {

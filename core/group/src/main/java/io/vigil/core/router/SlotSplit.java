@@ -20,13 +20,13 @@ final class SlotSplit extends Fanout {
   private final BitSet unanswered = new BitSet();
   private final List<byte[]> replies = new ArrayList<>();
 
-  /** FLUSHALL begins with the whole first group, where it also empties the other databases. */
+  /** A flush begins with the first group, which logs it, and has the other databases. */
   private boolean needsFirst;
 
   SlotSplit(RoutedClient client, Request request) {
     super(client, request);
     unanswered.set(0, KeySlot.COUNT);
-    needsFirst = request.kind == Kind.FLUSHALL;
+    needsFirst = flushes();
   }
 
   private boolean flushes() {

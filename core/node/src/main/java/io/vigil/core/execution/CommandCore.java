@@ -32,13 +32,19 @@ public final class CommandCore implements CommandRunner, LongCommands.Surroundin
   private final Tracking tracking;
   private final Exclusive exclusive;
   private final UpcomingKeys upcoming = new UpcomingKeys();
+  private final UserStats users;
   private ReplyGate gate;
   private LongConsumer timeWatch;
   private long fetched;
+
+  /** Whose long command has the present turn. */
+  private Session entered;
+
   private ExpiryMode clientExpiry = ExpiryMode.DELETE;
   private boolean importing;
 
-  public CommandCore(Services services, Dispatcher dispatcher, DataInvocation invocation) {
+  public CommandCore(Services services, Dispatcher dispatcher, DataInvocation invocation, UserStats users) {
+    this.users = users;
     this.dispatcher = dispatcher;
     this.invocation = invocation;
     this.keyspace = invocation.keyspace();
@@ -85,6 +91,7 @@ public final class CommandCore implements CommandRunner, LongCommands.Surroundin
 
   @Override
   public long beginBurst() {
+    users.begin();
     dispatcher.beginBurst();
     clock.advance(dispatcher.boundaryNanos());
     long nowMs = dispatcher.boundaryNanos() / 1_000_000;
@@ -183,6 +190,8 @@ public final class CommandCore implements CommandRunner, LongCommands.Surroundin
 
   @Override
   public void enter(Session session, long wallMicros, ExpiryMode expiryMode) {
+    entered = session;
+    users.begin();
     dispatcher.beginBurst();
     clock.standAt(wallMicros, dispatcher.boundaryNanos());
     keyspace.setWallMs(clock.wallMs());
@@ -194,18 +203,25 @@ public final class CommandCore implements CommandRunner, LongCommands.Surroundin
 
   @Override
   public void rest() {
+    chargeTurn();
     tracking.suspends();
     gate.end();
   }
 
   @Override
   public void leave() {
+    chargeTurn();
     tracking.ends();
     gate.end();
     tracking.burstEnds();
     clock.refresh();
     keyspace.setWallMs(clock.wallMs());
     serveBlocked();
+  }
+
+  private void chargeTurn() {
+    users.charge(entered);
+    entered = null;
   }
 
   /** While writes are paused the stream must not move, so nothing is deleted then. */
@@ -238,5 +254,6 @@ public final class CommandCore implements CommandRunner, LongCommands.Surroundin
   public void endBurst(Session session) {
     // Everything is propagated after each command; only news of prefixes is gathered.
     tracking.burstEnds();
+    users.charge(session);
   }
 }

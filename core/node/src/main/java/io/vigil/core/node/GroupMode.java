@@ -1,5 +1,7 @@
 package io.vigil.core.node;
 
+import io.vigil.core.acl.AuditLog;
+import io.vigil.core.command.common.Invocation;
 import io.vigil.core.base.Address;
 import io.vigil.core.env.Clock;
 import io.vigil.core.env.LoadedTls.Trust;
@@ -256,7 +258,18 @@ class GroupMode extends NodeMode implements GroupActivity.Probes {
     forwarding.endDrain();
   }
 
+  /** A replica passes SENTINEL FAILOVER on as FAILOVER. */
+  @Override
+  boolean isPassedOn(Invocation in) {
+    return in.session().isNodeLink() && in.command().fullName().equals("failover");
+  }
+
   // ---- the console
+
+  @Override
+  public List<AuditLog.Line> auditLines() {
+    return node.access().audit().latest();
+  }
 
   @Override
   public DeploymentStatus status() {

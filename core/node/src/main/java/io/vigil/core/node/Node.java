@@ -1,5 +1,6 @@
 package io.vigil.core.node;
 
+import io.vigil.core.execution.UserStats;
 import io.vigil.core.acl.AccessControl;
 import io.vigil.core.cluster.Cluster;
 import io.vigil.core.command.common.Monitors;
@@ -106,6 +107,7 @@ public final class Node {
   final NodeEffects effects;
   final NodeConditions conditions;
   final Statistics statistics;
+  final UserStats userStats;
   final CommandCore core;
   final Scripting scripting;
   final FunctionFiles functions;
@@ -183,7 +185,8 @@ public final class Node {
     keyspace.bindEffects(effects);
     search = new Search(env, keyspace, types, propagation, new SearchConditions(this));
     DataInvocation invocation = new DataInvocation(services, dispatcher, keyspace, effects);
-    core = new CommandCore(services, dispatcher, invocation);
+    userStats = new UserStats(services, observed);
+    core = new CommandCore(services, dispatcher, invocation, userStats);
     invocation.longCommands(new LongCommands(invocation, sessions.exclusive(), env.timers(), core));
     DataInvocation scriptCalls = new DataInvocation(services, dispatcher, keyspace, effects);
     scripting = new Scripting(services, settings, scriptCalls, conditions);

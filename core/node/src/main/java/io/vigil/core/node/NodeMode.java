@@ -63,6 +63,11 @@ public abstract class NodeMode implements Mode {
     return ClusterCommands.disabled();
   }
 
+  /** True for a command that has been passed on to this node, and that another node audits. */
+  boolean isPassedOn(Invocation in) {
+    return false;
+  }
+
   /** Completes the command table. */
   List<CommandSpec> adapt(List<CommandSpec> specs) {
     if (node.shared != null) {

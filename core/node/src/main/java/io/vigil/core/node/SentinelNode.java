@@ -1,5 +1,6 @@
 package io.vigil.core.node;
 
+import io.vigil.core.command.common.AuditedCommands;
 import io.vigil.core.acl.AccessControl;
 import io.vigil.core.acl.CertificateLogin;
 import io.vigil.core.base.Arguments;
@@ -116,7 +117,7 @@ public final class SentinelNode implements ServerRole {
     this.observed = new Observations(config, InfoRegistry.ofSentinel());
     registerInfo();
     FileWatch.startForSentinel(env, observed, configPath);
-    commands().forEach(table::add);
+    commands().stream().map(new AuditedCommands(in -> false)::adapt).forEach(table::add);
   }
 
   private Guard guard() {

@@ -1,5 +1,6 @@
 package io.vigil.core.node;
 
+import io.vigil.core.command.common.Invocation;
 import io.vigil.core.base.Address;
 import io.vigil.core.cluster.strong.SlotLedger;
 import io.vigil.core.config.Settings;
@@ -121,6 +122,11 @@ final class ShardsMode extends GroupMode {
   List<CommandSpec> adapt(List<CommandSpec> specs) {
     return shards.adapt(
         guard.adapt(super.adapt(specs)), node.observed.config, new LoadedScripts(node.scripting));
+  }
+
+  @Override
+  boolean isPassedOn(Invocation in) {
+    return super.isPassedOn(in) || guard.requests.isFurtherPart(in.session(), in.command(), slots.isFirst());
   }
 
   @Override

@@ -25,8 +25,13 @@ record SentinelTelemetry(ServedSentinel served) implements Telemetry {
   }
 
   @Override
+  public AccessControl access() {
+    return served.node().access();
+  }
+
+  @Override
   public boolean opensConsole(ConsoleLogin login) {
-    AccessControl access = served.node().access();
+    AccessControl access = access();
     RemoteAccess nodes = served.node().sentinel().remoteAccess();
     return login.isValid(access, "sentinel|config")
         || (!access.needsPassword()
@@ -74,5 +79,6 @@ record SentinelTelemetry(ServedSentinel served) implements Telemetry {
   @Override
   public void writeStatus(JsonObject out, String group) {
     served.node().sentinel().writeStatus(out, group);
+    out.put("audit", access().audit().toJson());
   }
 }

@@ -41,12 +41,17 @@ final class ServerTelemetry implements Telemetry {
 
   @Override
   public String info() {
-    return served.figures() + "\r\n" + node.observed().info.render(List.of("latencystats"));
+    return served.figures() + "\r\n" + node.observed().info.render(List.of("latencystats", "userstats"));
+  }
+
+  @Override
+  public AccessControl access() {
+    return node.access();
   }
 
   @Override
   public boolean opensConsole(ConsoleLogin login) {
-    AccessControl access = node.services().access();
+    AccessControl access = access();
     return !access.needsPassword() || login.isValid(access, "config|get");
   }
 
@@ -171,7 +176,8 @@ final class ServerTelemetry implements Telemetry {
     out.put("nowMs", nowMs)
         .putBytes("problem", served.health().problem())
         .put("sample", ChartSample.of(self, info, nowMs).toJson())
-        .put("consensus", NodeStatus.consensus(info));
+        .put("consensus", NodeStatus.consensus(info))
+        .put("audit", access().audit().toJson());
     status.write(out, info);
     status.writeActivity(out, group);
   }

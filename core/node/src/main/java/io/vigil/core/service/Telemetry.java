@@ -1,5 +1,6 @@
 package io.vigil.core.service;
 
+import io.vigil.core.acl.AccessControl;
 import io.vigil.core.base.JsonObject;
 import java.util.List;
 import java.util.function.Supplier;
@@ -11,6 +12,8 @@ public interface Telemetry extends MetricsSource, ChartHistory.Source {
         ? new SentinelTelemetry(sentinel)
         : new ServerTelemetry((ServedNode) served);
   }
+
+  AccessControl access();
 
   /** True if the data have no password, or if this login shows one. */
   boolean opensConsole(ConsoleLogin login);

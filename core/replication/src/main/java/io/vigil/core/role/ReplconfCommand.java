@@ -7,6 +7,7 @@ import static io.vigil.core.spec.CommandFlag.NOSCRIPT;
 import static io.vigil.core.spec.CommandFlag.STALE;
 import static io.vigil.core.spec.CommandSpec.command;
 
+import io.vigil.core.spec.Audit;
 import io.vigil.core.base.Address;
 import io.vigil.core.command.common.Invocation;
 import io.vigil.core.consensus.ConsensusRequests;
@@ -88,7 +89,8 @@ final class ReplconfCommand {
         .arity(-1)
         .flags(ADMIN, NOSCRIPT, LOADING, STALE, ALLOW_BUSY)
         .systemCommand()
-        .summary("Configures a replication link. Internal.")
+        .audit(Audit.NEVER)
+.summary("Configures a replication link. Internal.")
         .complexity("O(1)")
         .handler(this::replconf);
   }

@@ -18,6 +18,7 @@ import static io.vigil.core.spec.CommandFlag.STALE;
 import static io.vigil.core.spec.CommandFlag.TELLS_OF_INPUT;
 import static io.vigil.core.spec.CommandSpec.command;
 
+import io.vigil.core.spec.Audit;
 import io.vigil.core.base.Address;
 import io.vigil.core.command.common.Invocation;
 import io.vigil.core.consensus.Confirmation;
@@ -100,7 +101,8 @@ public final class ReplicationCommands {
         .arity(-3)
         .flags(ADMIN, NOSCRIPT, NO_ASYNC_LOADING, NO_MULTI, BARRIER, SPANS_GROUP)
         .arguments(arg("replicationid", STRING), arg("offset", INTEGER))
-        .summary("Requests a partial or full resync. Sent by replicas.")
+        .audit(Audit.NEVER)
+.summary("Requests a partial or full resync. Sent by replicas.")
         .handler(this::psync);
   }
 
@@ -226,7 +228,8 @@ public final class ReplicationCommands {
         .since("1.0.0")
         .arity(1)
         .flags(ADMIN, NOSCRIPT, NO_ASYNC_LOADING, NO_MULTI, BARRIER, SPANS_GROUP)
-        .summary("Requests a full sync. Sent by older replicas and tools.")
+        .audit(Audit.NEVER)
+.summary("Requests a full sync. Sent by older replicas and tools.")
         .handler(this::sync);
   }
 

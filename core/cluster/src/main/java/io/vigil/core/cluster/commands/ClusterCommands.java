@@ -14,6 +14,7 @@ import static io.vigil.core.spec.CommandFlag.NO_ASYNC_LOADING;
 import static io.vigil.core.spec.CommandFlag.STALE;
 import static io.vigil.core.spec.CommandSpec.command;
 
+import io.vigil.core.spec.Audit;
 import io.vigil.core.base.Address;
 import io.vigil.core.base.NumericAddress;
 import io.vigil.core.cluster.bus.Bus;
@@ -284,7 +285,8 @@ public final class ClusterCommands {
             .flags(ADMIN)
             .tips(CHANCE)
             .arguments(arg("node-id", STRING))
-            .summary("Lists a primary's replicas in nodes.conf format.")
+            .audit(Audit.NEVER)
+.summary("Lists a primary's replicas in nodes.conf format.")
             .complexity("O(N) for N replicas");
     if (replacedBy != null) {
       builder.deprecated("5.0.0", replacedBy);
@@ -309,7 +311,8 @@ public final class ClusterCommands {
         .flags(ADMIN)
         .tips(CHANCE)
         .arguments(arg("node-id", STRING))
-        .summary("Counts the active failure reports for a node.")
+        .audit(Audit.NEVER)
+.summary("Counts the active failure reports for a node.")
         .complexity("O(N) for N reports")
         .handler(
             guarded(

@@ -6,6 +6,7 @@ import static io.vigil.core.spec.ArgumentSpec.arg;
 import static io.vigil.core.spec.ArgumentSpec.block;
 import static io.vigil.core.spec.ArgumentSpec.flag;
 
+import io.vigil.core.spec.Audit;
 import io.vigil.core.base.KeySlot;
 import io.vigil.core.cluster.local.ClusterContext;
 import io.vigil.core.cluster.migration.SlotMigration;
@@ -188,7 +189,8 @@ record SlotMigrationCommands(
 
   private CommandSpec list() {
     return ClusterCommands.change("getslotmigrations", "9.0.0", 2)
-        .summary("Lists active and recent slot migrations.")
+        .audit(Audit.NEVER)
+.summary("Lists active and recent slot migrations.")
         .complexity("O(N) for N migrations")
         .handler(common.guarded(this::list));
   }
@@ -227,7 +229,8 @@ record SlotMigrationCommands(
 
   private CommandSpec synchronise() {
     return ClusterCommands.change("syncslots", "9.0.0", -3)
-        .summary("Coordinates a slot migration between nodes. Internal.")
+        .audit(Audit.NEVER)
+.summary("Coordinates a slot migration between nodes. Internal.")
         .complexity("That of the subcommand")
         .handler(common.guarded(this::synchronise));
   }

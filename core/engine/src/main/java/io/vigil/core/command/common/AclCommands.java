@@ -14,6 +14,8 @@ import static io.vigil.core.spec.CommandFlag.SPANS_GROUP;
 import static io.vigil.core.spec.CommandFlag.STALE;
 import static io.vigil.core.spec.CommandSpec.command;
 
+import io.vigil.core.config.ShownLines;
+import io.vigil.core.spec.Audit;
 import io.vigil.core.acl.AccessControl;
 import io.vigil.core.acl.AclLog;
 import io.vigil.core.acl.User;
@@ -70,7 +72,8 @@ public final class AclCommands {
           .history("6.2.0", "Accepts channel patterns.")
           .history("7.0.0", "Accepts selectors and read or write key patterns.")
           .arguments(arg("username", STRING), arg("rule", STRING).optional().multiple())
-          .summary("Creates an ACL user or changes its rules.")
+          .audit(Audit.masking(ShownLines::ofRule))
+.summary("Creates an ACL user or changes its rules.")
           .complexity("O(N) for N rules given")
           .handler(AclCommands::setUser);
 
@@ -88,7 +91,8 @@ public final class AclCommands {
           .routing(Routing.SHARED_STATE)
           .flags(BARRIER)
           .arguments(arg("username", STRING).multiple())
-          .summary("Removes users and closes their connections.")
+          .audit(Audit.masking(ShownLines::ofRule))
+.summary("Removes users and closes their connections.")
           .complexity("O(1) per user")
           .handler(AclCommands::deleteUsers);
 
@@ -108,7 +112,8 @@ public final class AclCommands {
           .history(
               "7.0.0", "Returns selectors, and keys and channels as the rules that allow them.")
           .arguments(arg("username", STRING))
-          .summary("Returns the rules of a user.")
+          .audit(Audit.NEVER)
+.summary("Returns the rules of a user.")
           .complexity("O(N) for a user with N passwords and rules")
           .handler(AclCommands::getUser);
 
@@ -154,7 +159,8 @@ public final class AclCommands {
   private static final CommandSpec LIST =
       admin("list", 2)
           .routing(Routing.OWN_SHARD.localIfReadOnly())
-          .summary("Lists all users and their rules in ACL file format.")
+          .audit(Audit.NEVER)
+.summary("Lists all users and their rules in ACL file format.")
           .complexity("O(N) for N users")
           .handler(AclCommands::list);
 
@@ -167,7 +173,8 @@ public final class AclCommands {
   private static final CommandSpec USERS =
       admin("users", 2)
           .routing(Routing.OWN_SHARD.localIfReadOnly())
-          .summary("Lists all user names.")
+          .audit(Audit.NEVER)
+.summary("Lists all user names.")
           .complexity("O(N) for N users")
           .handler(AclCommands::users);
 
@@ -224,7 +231,8 @@ public final class AclCommands {
               arg("username", STRING),
               arg("command", STRING),
               arg("arg", STRING).optional().multiple())
-          .summary("Checks whether a user may run a command, without running it.")
+          .audit(Audit.NEVER)
+.summary("Checks whether a user may run a command, without running it.")
           .complexity("O(1)")
           .handler(AclCommands::dryRun);
 
@@ -287,7 +295,8 @@ public final class AclCommands {
           .routing(Routing.FIRST_GROUP.on(Node.PRIMARY_IF_ANY).localIfReadOnly())
           .flags(SPANS_GROUP)
           .arguments(oneOf("operation", arg("count", INTEGER), flag("reset", "RESET")).optional())
-          .summary("Lists recent ACL denials and authentication failures.")
+          .audit(Audit.ALWAYS.onlyIf(words -> words.count() > 2 && words.is(2, "RESET")))
+.summary("Lists recent ACL denials and authentication failures.")
           .complexity("O(N) for N entries shown")
           .handler(AclCommands::log);
 

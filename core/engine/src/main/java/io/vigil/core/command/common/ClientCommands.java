@@ -15,6 +15,7 @@ import static io.vigil.core.spec.CommandFlag.STALE;
 import static io.vigil.core.spec.CommandFlag.TELLS_OF_INPUT;
 import static io.vigil.core.spec.CommandSpec.command;
 
+import io.vigil.core.spec.Audit;
 import io.vigil.core.env.Connection;
 import io.vigil.core.session.BlockedReason;
 import io.vigil.core.session.ClientLine;
@@ -147,7 +148,8 @@ public final class ClientCommands {
   private static final CommandSpec NO_EVICT =
       toggle(admin("no-evict", "7.0.0", 3))
           .routing(Routing.CONNECTION)
-          .summary("Sets whether this connection is exempt from client eviction.")
+          .audit(Audit.NEVER)
+.summary("Sets whether this connection is exempt from client eviction.")
           .handler(ClientCommands::noEvict);
 
   private static void noEvict(Invocation in) {
@@ -251,7 +253,8 @@ public final class ClientCommands {
                   .since("6.2.0")
                   .optional(),
               ClientFilter.NEWER_WORDS)
-          .summary("Lists client connections.")
+          .audit(Audit.NEVER)
+.summary("Lists client connections.")
           .complexity("O(N) for N connections")
           .handler(ClientCommands::list);
 
@@ -340,7 +343,8 @@ public final class ClientCommands {
           .arguments(
               arg("client-id", INTEGER),
               oneOf("timeout_error", flag("timeout", "TIMEOUT"), flag("error", "ERROR")).optional())
-          .summary("Unblocks a client that is in a blocking command.")
+          .audit(Audit.NEVER)
+.summary("Unblocks a client that is in a blocking command.")
           .complexity("O(N) for N connections")
           .handler(ClientCommands::unblock);
 

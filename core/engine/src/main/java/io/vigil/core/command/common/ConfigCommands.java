@@ -10,6 +10,7 @@ import static io.vigil.core.spec.CommandFlag.NOSCRIPT;
 import static io.vigil.core.spec.CommandFlag.STALE;
 import static io.vigil.core.spec.CommandSpec.command;
 
+import io.vigil.core.spec.Audit;
 import io.vigil.core.config.ConfigRegistry.SetContext;
 import io.vigil.core.observe.Observations;
 import io.vigil.core.session.Sessions;
@@ -60,7 +61,8 @@ public final class ConfigCommands {
         .routing(Routing.THIS_NODE.on(Node.BY_DIRECTIVE))
         .history("7.0.0", "Accepts several patterns in one call.")
         .arguments(block("parameter", arg("parameter", STRING)).multiple())
-        .summary("Returns the configuration parameters that match names or patterns.")
+        .audit(Audit.NEVER)
+.summary("Returns the configuration parameters that match names or patterns.")
         .complexity("O(N) for N directives")
         .handler((Invocation in) -> get(in));
   }

@@ -6,6 +6,7 @@ import static io.vigil.core.spec.ArgumentSpec.block;
 import static io.vigil.core.spec.ArgumentSpec.flag;
 import static io.vigil.core.spec.CommandSpec.command;
 
+import io.vigil.core.spec.Audit;
 import io.vigil.core.base.KeySlot;
 import io.vigil.core.base.Rng;
 import io.vigil.core.env.Env;
@@ -281,7 +282,8 @@ public final class HotkeyCommands {
   private CommandSpec get() {
     return sub("get", 2)
         .tips("nondeterministic_output", "request_policy:special", "response_policy:special")
-        .summary("Returns the hottest keys since tracking started.")
+        .audit(Audit.NEVER)
+.summary("Returns the hottest keys since tracking started.")
         .complexity("O(N) for N keys returned")
         .handler(
             (Invocation in) -> {

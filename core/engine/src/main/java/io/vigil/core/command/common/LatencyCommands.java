@@ -8,6 +8,7 @@ import static io.vigil.core.spec.CommandFlag.NOSCRIPT;
 import static io.vigil.core.spec.CommandFlag.STALE;
 import static io.vigil.core.spec.CommandSpec.command;
 
+import io.vigil.core.spec.Audit;
 import io.vigil.core.base.Sequences;
 import io.vigil.core.observe.LatencyHistogram;
 import io.vigil.core.observe.LatencyMonitor;
@@ -61,7 +62,8 @@ public final class LatencyCommands {
   private CommandSpec doctor() {
     return sub("doctor", "2.8.13", 2)
         .tips(CHANCE, NODES, SPECIAL)
-        .summary("Returns a readable analysis of latency spikes.")
+        .audit(Audit.NEVER)
+.summary("Returns a readable analysis of latency spikes.")
         .complexity("O(1)")
         .handler(
             (Invocation in) ->
@@ -79,7 +81,8 @@ public final class LatencyCommands {
     return sub("graph", "2.8.13", 3)
         .tips(CHANCE, NODES, SPECIAL)
         .arguments(arg("event", STRING))
-        .summary("Returns an ASCII graph of an event's latency spikes.")
+        .audit(Audit.NEVER)
+.summary("Returns an ASCII graph of an event's latency spikes.")
         .complexity("O(1)")
         .handler((Invocation in) -> graph(in));
   }
@@ -97,7 +100,8 @@ public final class LatencyCommands {
     return sub("history", "2.8.13", 3)
         .tips(CHANCE, NODES, SPECIAL)
         .arguments(arg("event", STRING))
-        .summary("Lists an event's latency spikes.")
+        .audit(Audit.NEVER)
+.summary("Lists an event's latency spikes.")
         .complexity("O(1)")
         .handler((Invocation in) -> history(in));
   }
@@ -119,7 +123,8 @@ public final class LatencyCommands {
   private CommandSpec latest() {
     return sub("latest", "2.8.13", 2)
         .tips(CHANCE, NODES, SPECIAL)
-        .summary("Returns the latest latency spike of each event.")
+        .audit(Audit.NEVER)
+.summary("Returns the latest latency spike of each event.")
         .complexity("O(1)")
         .handler((Invocation in) -> latest(in));
   }
@@ -163,7 +168,8 @@ public final class LatencyCommands {
     return sub("histogram", "7.0.0", -2)
         .tips(CHANCE, NODES, SPECIAL)
         .arguments(arg("command", STRING).optional().multiple())
-        .summary("Returns latency histograms per command.")
+        .audit(Audit.NEVER)
+.summary("Returns latency histograms per command.")
         .complexity("O(N) for N commands reported")
         .handler((Invocation in) -> histogram(in));
   }

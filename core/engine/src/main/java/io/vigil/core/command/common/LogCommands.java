@@ -9,6 +9,7 @@ import static io.vigil.core.spec.CommandFlag.LOADING;
 import static io.vigil.core.spec.CommandFlag.STALE;
 import static io.vigil.core.spec.CommandSpec.command;
 
+import io.vigil.core.spec.Audit;
 import io.vigil.core.observe.CommandLog;
 import io.vigil.core.observe.Observations;
 import io.vigil.core.resp.ReplyWriter;
@@ -111,7 +112,8 @@ public final class LogCommands {
         .tips(FOR_GET)
         .history("4.0.0", "Returns the client's address and name.")
         .arguments(arg("count", INTEGER).optional())
-        .summary("Returns the newest entries of the slow log.")
+        .audit(Audit.NEVER)
+.summary("Returns the newest entries of the slow log.")
         .complexity("O(N) for N entries returned")
         .handler(
             (Invocation in) -> {
@@ -123,7 +125,8 @@ public final class LogCommands {
   private CommandSpec slowLength() {
     return sub("len", "2.2.12", 2)
         .tips(FOR_LENGTH)
-        .summary("Counts the entries of the slow log.")
+        .audit(Audit.NEVER)
+.summary("Counts the entries of the slow log.")
         .complexity("O(1)")
         .handler((Invocation in) -> in.reply().integer(observed.slowLog.length()));
   }
@@ -193,7 +196,8 @@ public final class LogCommands {
     return sub("get", "8.1.0", 4)
         .tips(FOR_GET)
         .arguments(arg("count", INTEGER), type())
-        .summary("Returns the newest entries of a command log.")
+        .audit(Audit.NEVER)
+.summary("Returns the newest entries of a command log.")
         .complexity("O(N) for N entries returned")
         .handler(
             (Invocation in) -> {
@@ -206,7 +210,8 @@ public final class LogCommands {
     return sub("len", "8.1.0", 3)
         .tips(FOR_LENGTH)
         .arguments(type())
-        .summary("Counts the entries of a command log.")
+        .audit(Audit.NEVER)
+.summary("Counts the entries of a command log.")
         .complexity("O(1)")
         .handler((Invocation in) -> in.reply().integer(log(in, 2).length()));
   }

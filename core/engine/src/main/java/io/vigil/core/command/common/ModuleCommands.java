@@ -9,6 +9,7 @@ import static io.vigil.core.spec.CommandFlag.NO_ASYNC_LOADING;
 import static io.vigil.core.spec.CommandFlag.PROTECTED;
 import static io.vigil.core.spec.CommandSpec.command;
 
+import io.vigil.core.spec.Audit;
 import io.vigil.core.env.Log;
 import io.vigil.core.resp.ReplyWriter;
 import io.vigil.core.spec.BundledModule;
@@ -57,7 +58,8 @@ public final class ModuleCommands {
     return sub("list", "4.0.0", 2)
         .flags(ADMIN, NOSCRIPT)
         .tips("nondeterministic_output_order")
-        .summary("Lists the built-in modules.")
+        .audit(Audit.NEVER)
+.summary("Lists the built-in modules.")
         .handler((Invocation in) -> list(in.reply()));
   }
 
@@ -78,7 +80,8 @@ public final class ModuleCommands {
     return sub("load", "4.0.0", -3)
         .flags(ADMIN, NOSCRIPT, NO_ASYNC_LOADING, PROTECTED)
         .arguments(arg("path", STRING), arg("arg", STRING).optional().multiple())
-        .summary("Always fails: modules cannot be loaded.")
+        .audit(Audit.showing(1))
+.summary("Always fails: modules cannot be loaded.")
         .handler(this::refuse);
   }
 
@@ -92,7 +95,8 @@ public final class ModuleCommands {
                 .optional()
                 .multipleToken(),
             block("args", arg("arg", STRING)).token("ARGS").optional().multiple())
-        .summary("Always fails: modules cannot be loaded.")
+        .audit(Audit.showing(1))
+.summary("Always fails: modules cannot be loaded.")
         .handler(this::refuse);
   }
 

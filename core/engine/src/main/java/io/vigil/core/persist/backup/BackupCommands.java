@@ -5,6 +5,7 @@ import static io.vigil.core.spec.CommandFlag.NOSCRIPT;
 import static io.vigil.core.spec.CommandFlag.STALE;
 import static io.vigil.core.spec.CommandSpec.command;
 
+import io.vigil.core.spec.Audit;
 import io.vigil.core.command.common.Help;
 import io.vigil.core.command.common.Invocation;
 import io.vigil.core.spec.CommandGroup;
@@ -57,7 +58,8 @@ public final class BackupCommands {
   private CommandSpec list() {
     return sub("list")
         .flags(ADMIN, STALE)
-        .summary("Lists the backup's immutable files.")
+        .audit(Audit.NEVER)
+.summary("Lists the backup's immutable files.")
         .handler(
             (Invocation in) -> {
               List<String> files = backup.finishedFiles();
@@ -69,7 +71,8 @@ public final class BackupCommands {
   private CommandSpec status() {
     return sub("status")
         .flags(ADMIN, STALE)
-        .summary("Returns the backup's status.")
+        .audit(Audit.NEVER)
+.summary("Returns the backup's status.")
         .handler((Invocation in) -> status(in));
   }
 

@@ -1,5 +1,7 @@
 package io.vigil.core.group.status;
 
+import java.util.LinkedHashMap;
+import io.vigil.core.acl.AuditLog;
 import io.vigil.core.base.Address;
 import io.vigil.core.base.JsonObject;
 import io.vigil.core.base.Sequences;
@@ -44,6 +46,7 @@ public final class GroupActivity {
 
   private long period;
   private long sampledMs;
+  private long lastAuditId;
 
   /** The node's instruments. */
   public interface Probes {
@@ -54,6 +57,9 @@ public final class GroupActivity {
     void tick();
 
     ChartSample gauges();
+
+    /** Oldest first. */
+    List<AuditLog.Line> auditLines();
 
     /** The connections of applications. */
     long clients();
@@ -122,12 +128,26 @@ public final class GroupActivity {
     if (nowMs % TICK_MS >= TICK_MS / 2) {
       probes.tick();
       workload.slowCommands(self, group.clockOffsetMs()).forEach(history::add);
+      recordAuditLines(self);
       exchange.poll(
           group.members().stream()
               .filter(each -> each.isReachable() && !each.isSelf())
               .map(Member::address)
               .toList());
       others.poll(console().isEmpty() ? List.of() : otherShards(), nowMs - KEPT_MS);
+    }
+  }
+
+  private void recordAuditLines(String self) {
+    for (AuditLog.Line line : probes.auditLines()) {
+      if (line.id() > lastAuditId) {
+        lastAuditId = line.id();
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("id", line.id());
+        fields.put("text", line.text());
+        Kind kind = line.isLogin() ? Kind.FAILED_LOGIN : Kind.AUDIT;
+        history.add(Observation.of(kind, line.wallMs() - group.clockOffsetMs(), self, fields));
+      }
     }
   }
 

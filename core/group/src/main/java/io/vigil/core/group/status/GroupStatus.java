@@ -198,7 +198,8 @@ public final class GroupStatus implements DeploymentStatus {
     out.put("shards", all.size() > 1 ? all.stream().map(this::describe).toList() : null)
         .putBytes("shard", chosen.size() < all.size() ? chosen.get(0).name() : null)
         .put("activity", activity.recent(histories(chosen)))
-        .put("failovers", failovers);
+        .put("failovers", failovers)
+        .put("audit", HistoryView.audit(histories(chosen)));
   }
 
   private JsonObject describe(Shard shard) {

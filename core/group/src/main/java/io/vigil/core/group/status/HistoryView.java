@@ -19,6 +19,11 @@ import java.util.stream.Stream;
  */
 final class HistoryView {
   private static final int BUSIEST = 10;
+  private static final Comparator<Observation> NEWEST_FIRST =
+      Comparator.comparingLong(Observation::timeMs)
+          .thenComparing(Observation::node)
+          .thenComparingLong(each -> each.fields().number("id"))
+          .reversed();
 
   private HistoryView() {}
 
@@ -70,11 +75,7 @@ final class HistoryView {
   static List<JsonObject> slowLog(List<GroupHistory> shards) {
     return shards.stream()
         .flatMap(each -> each.all(Kind.SLOW_COMMAND).stream())
-        .sorted(
-            Comparator.comparingLong(Observation::timeMs)
-                .thenComparing(Observation::node)
-                .thenComparingLong(each -> each.fields().number("id"))
-                .reversed())
+        .sorted(NEWEST_FIRST)
         .limit(Kind.SLOW_COMMAND.capacity)
         .map(
             each ->
@@ -139,5 +140,14 @@ final class HistoryView {
       List<Observation> observations, Function<Observation, Long> key) {
     return observations.stream()
         .collect(Collectors.groupingBy(key, TreeMap::new, Collectors.toList()));
+  }
+
+  /** The audit lines of all nodes, newest first. */
+  static List<JsonObject> audit(List<GroupHistory> shards) {
+    return shards.stream()
+        .flatMap(each -> Stream.concat(each.all(Kind.AUDIT).stream(), each.all(Kind.FAILED_LOGIN).stream()))
+        .sorted(NEWEST_FIRST)
+        .map(each -> new JsonObject().put("timeMs", each.timeMs()).putBytes("node", each.node()).putBytes("text", each.fields().text("text")))
+        .toList();
   }
 }

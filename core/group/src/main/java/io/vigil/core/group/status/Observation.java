@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 
 /**
  * Something that one node has recorded for the consoles of all. It never changes, and holds no key,
- * value or user name.
+ * value or password.
  *
  * @param timeMs by the group's clock
  * @param node where it was recorded
@@ -26,7 +26,9 @@ record Observation(Kind kind, long timeMs, String node, String body) {
     SAMPLE(9 * 720),
     COMMANDS(9 * 14),
     SLOW_COMMAND(10),
-    FAILOVER(9 * 20);
+    FAILOVER(9 * 20),
+    AUDIT(50),
+    FAILED_LOGIN(10);
 
     final int capacity;
 

@@ -94,6 +94,21 @@ public final class ShardRequests implements CommandRunner {
     return part != null && only;
   }
 
+  /**
+   * True if the router sends the running command to all shards, and this is not the part that the
+   * first group gets first.
+   */
+  public boolean isFurtherPart(Session session, Command command, boolean onFirstGroup) {
+    if (part != null) {
+      return only || !onFirstGroup;
+    }
+    Routing.Kind kind = command.routing().kind();
+    return !onFirstGroup
+        && (kind == Routing.Kind.DIAGNOSTIC || kind == Routing.Kind.MONITOR)
+        && (session.isRelayed() || session.client() != null)
+        && !session.inTransaction();
+  }
+
   boolean onlyCaches() {
     return request != null && part == null;
   }

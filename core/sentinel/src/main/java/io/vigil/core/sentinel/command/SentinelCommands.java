@@ -2,6 +2,7 @@ package io.vigil.core.sentinel.command;
 
 import static io.vigil.core.spec.CommandSpec.command;
 
+import io.vigil.core.spec.Audit;
 import io.vigil.core.base.Address;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.Arithmetic;
@@ -122,10 +123,23 @@ public final class SentinelCommands {
         .since(since)
         .arity(arity)
         .flags(CommandFlag.ADMIN, CommandFlag.SENTINEL, CommandFlag.ONLY_SENTINEL)
+        .audit(audit(name))
         .arguments(arguments)
         .summary(summary)
         .complexity(complexity(name))
         .handler(handler);
+  }
+
+  /** The others are the lookups of clients and the messages between Sentinels. */
+  private static Audit audit(String subcommand) {
+    return switch (subcommand) {
+      case "monitor", "remove", "reset", "failover", "flushconfig", "simulate-failure" ->
+          Audit.ALWAYS;
+      case "set" -> Audit.beforeRun(1); // Each option logs itself, as +set.
+      case "config" -> Audit.showing(2).onlyIf(words -> words.is(2, "SET"));
+      case "debug" -> Audit.ALWAYS.onlyIf(words -> words.count() > 2);
+      default -> Audit.NEVER;
+    };
   }
 
   private static String complexity(String subcommand) {

@@ -5,6 +5,7 @@ import static io.vigil.core.spec.ArgumentSpec.keyArg;
 import static io.vigil.core.spec.CommandSpec.command;
 import static io.vigil.core.spec.KeySpec.key;
 
+import io.vigil.core.spec.Audit;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.keyspace.Database;
@@ -309,7 +310,8 @@ public final class HyperLogLogCommands {
           .flags(CommandFlag.ADMIN)
           .categories(AclCategory.HYPERLOGLOG)
           .systemCommand()
-          .summary("Runs the HyperLogLog self-test, which takes several seconds.")
+          .audit(Audit.NEVER)
+.summary("Runs the HyperLogLog self-test, which takes several seconds.")
           .complexity("N/A")
           .handler((DataInvocation call) -> selfTest(call));
 

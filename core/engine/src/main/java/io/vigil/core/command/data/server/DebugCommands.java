@@ -2,6 +2,7 @@ package io.vigil.core.command.data.server;
 
 import static io.vigil.core.spec.CommandSpec.command;
 
+import io.vigil.core.spec.Audit;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.Numbers;
 import io.vigil.core.command.common.Help;
@@ -169,7 +170,8 @@ public final class DebugCommands {
             CommandFlag.STALE,
             CommandFlag.PROTECTED)
         .systemCommand()
-        .summary("Provides debugging and test hooks.")
+        .audit(Audit.beforeRun(1))
+.summary("Provides debugging and test hooks.")
         .complexity("That of the subcommand")
         .handler((DataInvocation call) -> run(call));
   }
