@@ -1,9 +1,9 @@
 package io.vigil.server;
 
-import io.vigil.core.base.Address;
-import io.vigil.core.acl.AuditLog;
 import io.vigil.admin.discovery.Insider;
 import io.vigil.admin.doctor.Doctor;
+import io.vigil.core.acl.AuditLog;
+import io.vigil.core.base.Address;
 import io.vigil.core.base.JsonObject;
 import io.vigil.core.base.Version;
 import io.vigil.core.config.Settings;

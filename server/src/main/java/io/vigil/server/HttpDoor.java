@@ -1,9 +1,9 @@
 package io.vigil.server;
 
-import io.vigil.core.base.Address;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsServer;
+import io.vigil.core.base.Address;
 import io.vigil.core.base.ByteText;
 import io.vigil.core.base.JsonObject;
 import io.vigil.core.config.ConfigRegistry;

@@ -253,10 +253,23 @@ public final class Exposition {
 
   private void user(InfoFields parts) {
     String[] labels = {"user", parts.text("name")};
-    out.counter("vigil_user_commands_total", "Commands by ACL user.", parts.number("commands"), labels);
-    out.counter("vigil_user_cpu_seconds_total", "Execution time of commands by ACL user.", parts.number("usec") / 1e6, labels);
-    out.counter("vigil_user_net_input_bytes_total", "Bytes received by ACL user.", parts.number("net_input_bytes"), labels);
-    out.counter("vigil_user_net_output_bytes_total", "Bytes sent by ACL user.", parts.number("net_output_bytes"), labels);
+    out.counter(
+        "vigil_user_commands_total", "Commands by ACL user.", parts.number("commands"), labels);
+    out.counter(
+        "vigil_user_cpu_seconds_total",
+        "Execution time of commands by ACL user.",
+        parts.number("usec") / 1e6,
+        labels);
+    out.counter(
+        "vigil_user_net_input_bytes_total",
+        "Bytes received by ACL user.",
+        parts.number("net_input_bytes"),
+        labels);
+    out.counter(
+        "vigil_user_net_output_bytes_total",
+        "Bytes sent by ACL user.",
+        parts.number("net_output_bytes"),
+        labels);
   }
 
   private void percentiles(String command, InfoFields parts) {

@@ -1,6 +1,5 @@
 package io.vigil.core.acl;
 
-import io.vigil.core.env.Log;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.Ascii;
 import io.vigil.core.base.MemoryBudget;
@@ -13,6 +12,7 @@ import io.vigil.core.config.LineHints;
 import io.vigil.core.config.Settings;
 import io.vigil.core.config.ShownLines;
 import io.vigil.core.env.Env;
+import io.vigil.core.env.Log;
 import io.vigil.core.session.ClientLine;
 import io.vigil.core.session.Session;
 import io.vigil.core.session.Sessions;

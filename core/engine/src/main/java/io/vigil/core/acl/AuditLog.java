@@ -1,7 +1,7 @@
 package io.vigil.core.acl;
 
-import io.vigil.core.base.JsonObject;
 import io.vigil.core.base.Address;
+import io.vigil.core.base.JsonObject;
 import io.vigil.core.base.Quote;
 import io.vigil.core.env.Connection;
 import io.vigil.core.env.Env;

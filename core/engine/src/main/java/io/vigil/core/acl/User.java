@@ -1,8 +1,8 @@
 package io.vigil.core.acl;
 
-import io.vigil.core.observe.UserUsage;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.RedisVersion;
+import io.vigil.core.observe.UserUsage;
 import io.vigil.core.spec.Command;
 import io.vigil.core.spec.CommandTable;
 import io.vigil.core.spec.Denial;

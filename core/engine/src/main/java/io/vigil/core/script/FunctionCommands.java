@@ -18,7 +18,6 @@ import static io.vigil.core.spec.CommandFlag.STALE;
 import static io.vigil.core.spec.CommandFlag.WRITE;
 import static io.vigil.core.spec.CommandSpec.command;
 
-import io.vigil.core.spec.Audit;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.Glob;
 import io.vigil.core.base.MemoryBudget;
@@ -26,6 +25,7 @@ import io.vigil.core.command.common.Help;
 import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.resp.ReplyWriter;
 import io.vigil.core.spec.AclCategory;
+import io.vigil.core.spec.Audit;
 import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
@@ -134,7 +134,7 @@ final class FunctionCommands {
         .flags(DENYOOM)
         .arguments(flag("replace", "REPLACE").optional(), arg("function-code", STRING))
         .audit(Audit.showing(0))
-.summary("Loads a library of functions.")
+        .summary("Loads a library of functions.")
         .complexity("O(N) for N bytes of source")
         .handler((DataInvocation in) -> load(in));
   }
@@ -159,7 +159,7 @@ final class FunctionCommands {
     return changing("delete", 3)
         .arguments(arg("library-name", STRING))
         .audit(Audit.ALWAYS)
-.summary("Deletes a library of functions.")
+        .summary("Deletes a library of functions.")
         .complexity("O(1)")
         .handler((DataInvocation in) -> delete(in));
   }
@@ -178,7 +178,7 @@ final class FunctionCommands {
     return changing("flush", -2)
         .arguments(oneOf("async", flag("async", "ASYNC"), flag("sync", "SYNC")).optional())
         .audit(Audit.ALWAYS)
-.summary("Deletes all functions.")
+        .summary("Deletes all functions.")
         .complexity("O(N) for N functions")
         .handler((DataInvocation in) -> flush(in));
   }
@@ -213,7 +213,7 @@ final class FunctionCommands {
                     flag("replace", "REPLACE"))
                 .optional())
         .audit(Audit.showing(0))
-.summary("Restores function libraries from a FUNCTION DUMP payload.")
+        .summary("Restores function libraries from a FUNCTION DUMP payload.")
         .complexity("O(N) for N functions in the value")
         .handler((DataInvocation in) -> restore(in));
   }
@@ -254,7 +254,7 @@ final class FunctionCommands {
         .flags(NOSCRIPT, ALLOW_BUSY)
         .tips("request_policy:all_shards", "response_policy:one_succeeded")
         .audit(Audit.ALWAYS)
-.summary("Kills the running function unless it has written data.")
+        .summary("Kills the running function unless it has written data.")
         .complexity("O(1)")
         .handler(
             (DataInvocation in) -> {

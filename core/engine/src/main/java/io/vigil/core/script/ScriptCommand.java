@@ -9,10 +9,10 @@ import static io.vigil.core.spec.CommandFlag.NOSCRIPT;
 import static io.vigil.core.spec.CommandFlag.STALE;
 import static io.vigil.core.spec.CommandSpec.command;
 
-import io.vigil.core.spec.Audit;
 import io.vigil.core.command.common.Help;
 import io.vigil.core.command.common.Invocation;
 import io.vigil.core.spec.AclCategory;
+import io.vigil.core.spec.Audit;
 import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
@@ -146,7 +146,7 @@ final class ScriptCommand {
         .arguments(
             oneOf("async", flag("async", "ASYNC"), flag("sync", "SYNC")).since("6.2.0").optional())
         .audit(Audit.ALWAYS)
-.summary("Clears the script cache.")
+        .summary("Clears the script cache.")
         .complexity("O(N) for N scripts in the cache")
         .handler((Invocation in) -> flush(in));
   }
@@ -166,7 +166,7 @@ final class ScriptCommand {
         .flags(ALLOW_BUSY)
         .tips("request_policy:all_shards", "response_policy:one_succeeded")
         .audit(Audit.ALWAYS)
-.summary("Kills the running script unless it has written data.")
+        .summary("Kills the running script unless it has written data.")
         .complexity("O(1)")
         .handler(
             (Invocation in) -> {

@@ -1,10 +1,10 @@
 package io.vigil.core.session;
 
-import io.vigil.core.observe.UserUsage;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.env.Connection;
 import io.vigil.core.env.ConnectionEvents;
 import io.vigil.core.env.Timers;
+import io.vigil.core.observe.UserUsage;
 import io.vigil.core.resp.ReplyWriter;
 import io.vigil.core.resp.RequestIndex;
 import io.vigil.core.resp.RequestParser;

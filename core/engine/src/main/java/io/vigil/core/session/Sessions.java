@@ -302,7 +302,8 @@ public final class Sessions {
     }
     String machine = relay.remoteAddress();
     int colon = own.lastIndexOf(':'); // A relay may report any text.
-    return machine.substring(0, machine.lastIndexOf(':')) + (colon < 0 ? ":0" : own.substring(colon));
+    return machine.substring(0, machine.lastIndexOf(':'))
+        + (colon < 0 ? ":0" : own.substring(colon));
   }
 
   /** Another loopback address, such as 127.0.0.2, has been chosen to tell a client apart. */

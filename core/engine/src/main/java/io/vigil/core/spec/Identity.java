@@ -1,7 +1,7 @@
 package io.vigil.core.spec;
 
-import io.vigil.core.observe.UserUsage;
 import io.vigil.core.base.Arguments;
+import io.vigil.core.observe.UserUsage;
 
 /**
  * Whom a client is known as, and what that lets it do. Access control lists implement it; a session

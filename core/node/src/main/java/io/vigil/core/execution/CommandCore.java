@@ -43,7 +43,8 @@ public final class CommandCore implements CommandRunner, LongCommands.Surroundin
   private ExpiryMode clientExpiry = ExpiryMode.DELETE;
   private boolean importing;
 
-  public CommandCore(Services services, Dispatcher dispatcher, DataInvocation invocation, UserStats users) {
+  public CommandCore(
+      Services services, Dispatcher dispatcher, DataInvocation invocation, UserStats users) {
     this.users = users;
     this.dispatcher = dispatcher;
     this.invocation = invocation;

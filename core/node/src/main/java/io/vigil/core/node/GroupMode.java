@@ -1,8 +1,8 @@
 package io.vigil.core.node;
 
 import io.vigil.core.acl.AuditLog;
-import io.vigil.core.command.common.Invocation;
 import io.vigil.core.base.Address;
+import io.vigil.core.command.common.Invocation;
 import io.vigil.core.env.Clock;
 import io.vigil.core.env.LoadedTls.Trust;
 import io.vigil.core.eviction.GroupEviction;

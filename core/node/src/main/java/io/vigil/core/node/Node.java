@@ -1,6 +1,5 @@
 package io.vigil.core.node;
 
-import io.vigil.core.execution.UserStats;
 import io.vigil.core.acl.AccessControl;
 import io.vigil.core.cluster.Cluster;
 import io.vigil.core.command.common.Monitors;
@@ -23,6 +22,7 @@ import io.vigil.core.execution.Guards;
 import io.vigil.core.execution.NodeEffects;
 import io.vigil.core.execution.ProtectedCommands;
 import io.vigil.core.execution.Statistics;
+import io.vigil.core.execution.UserStats;
 import io.vigil.core.forwarding.NearCaches;
 import io.vigil.core.group.Group;
 import io.vigil.core.info.InfoSections;

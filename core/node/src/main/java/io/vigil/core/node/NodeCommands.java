@@ -1,7 +1,7 @@
 package io.vigil.core.node;
 
-import io.vigil.core.command.common.AuditedCommands;
 import io.vigil.core.command.common.AclCommands;
+import io.vigil.core.command.common.AuditedCommands;
 import io.vigil.core.command.common.ClientCommands;
 import io.vigil.core.command.common.ConfigCommands;
 import io.vigil.core.command.common.ConnectionCommands;
@@ -68,6 +68,11 @@ final class NodeCommands {
     specs.addAll(node.scripting.commands(node.functions));
     specs.addAll(node.search.commands());
     specs.add(new SearchConfigCommand(node.observed.config).spec());
-    return node.mode.adapt(specs).stream().map(node.search::adapt).map(NoteCarrier::adapt).map(node.userStats::adapt).map(new AuditedCommands(node.mode::isPassedOn)::adapt).toList();
+    return node.mode.adapt(specs).stream()
+        .map(node.search::adapt)
+        .map(NoteCarrier::adapt)
+        .map(node.userStats::adapt)
+        .map(new AuditedCommands(node.mode::isPassedOn)::adapt)
+        .toList();
   }
 }

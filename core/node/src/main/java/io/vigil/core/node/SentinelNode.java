@@ -1,11 +1,11 @@
 package io.vigil.core.node;
 
-import io.vigil.core.command.common.AuditedCommands;
 import io.vigil.core.acl.AccessControl;
 import io.vigil.core.acl.CertificateLogin;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.ByteString;
 import io.vigil.core.command.common.AclCommands;
+import io.vigil.core.command.common.AuditedCommands;
 import io.vigil.core.command.common.ClientCommands;
 import io.vigil.core.command.common.ConnectionCommands;
 import io.vigil.core.command.common.IntrospectionCommands;

@@ -1,8 +1,8 @@
 package io.vigil.core.node;
 
-import io.vigil.core.command.common.Invocation;
 import io.vigil.core.base.Address;
 import io.vigil.core.cluster.strong.SlotLedger;
+import io.vigil.core.command.common.Invocation;
 import io.vigil.core.config.Settings;
 import io.vigil.core.forwarding.HomeShard;
 import io.vigil.core.link.Dialer;
@@ -126,7 +126,8 @@ final class ShardsMode extends GroupMode {
 
   @Override
   boolean isPassedOn(Invocation in) {
-    return super.isPassedOn(in) || guard.requests.isFurtherPart(in.session(), in.command(), slots.isFirst());
+    return super.isPassedOn(in)
+        || guard.requests.isFurtherPart(in.session(), in.command(), slots.isFirst());
   }
 
   @Override

@@ -41,7 +41,9 @@ final class ServerTelemetry implements Telemetry {
 
   @Override
   public String info() {
-    return served.figures() + "\r\n" + node.observed().info.render(List.of("latencystats", "userstats"));
+    return served.figures()
+        + "\r\n"
+        + node.observed().info.render(List.of("latencystats", "userstats"));
   }
 
   @Override

@@ -146,6 +146,7 @@ class ObserveCommandsTest {
             "Commandstats",
             "Errorstats",
             "Latencystats",
+            "Userstats",
             "Cluster",
             "Keyspace",
             "Keysizes")) {

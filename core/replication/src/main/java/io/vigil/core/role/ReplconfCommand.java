@@ -7,7 +7,6 @@ import static io.vigil.core.spec.CommandFlag.NOSCRIPT;
 import static io.vigil.core.spec.CommandFlag.STALE;
 import static io.vigil.core.spec.CommandSpec.command;
 
-import io.vigil.core.spec.Audit;
 import io.vigil.core.base.Address;
 import io.vigil.core.command.common.Invocation;
 import io.vigil.core.consensus.ConsensusRequests;
@@ -15,6 +14,7 @@ import io.vigil.core.consensus.ReplconfArguments;
 import io.vigil.core.replication.primary.PrimarySide;
 import io.vigil.core.resp.Phrase;
 import io.vigil.core.resp.ReplyWriter;
+import io.vigil.core.spec.Audit;
 import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
@@ -90,7 +90,7 @@ final class ReplconfCommand {
         .flags(ADMIN, NOSCRIPT, LOADING, STALE, ALLOW_BUSY)
         .systemCommand()
         .audit(Audit.NEVER)
-.summary("Configures a replication link. Internal.")
+        .summary("Configures a replication link. Internal.")
         .complexity("O(1)")
         .handler(this::replconf);
   }

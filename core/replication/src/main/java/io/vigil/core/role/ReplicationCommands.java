@@ -18,7 +18,6 @@ import static io.vigil.core.spec.CommandFlag.STALE;
 import static io.vigil.core.spec.CommandFlag.TELLS_OF_INPUT;
 import static io.vigil.core.spec.CommandSpec.command;
 
-import io.vigil.core.spec.Audit;
 import io.vigil.core.base.Address;
 import io.vigil.core.command.common.Invocation;
 import io.vigil.core.consensus.Confirmation;
@@ -33,6 +32,7 @@ import io.vigil.core.resp.ReplyWriter;
 import io.vigil.core.session.LoggedClient;
 import io.vigil.core.session.Session;
 import io.vigil.core.spec.AclCategory;
+import io.vigil.core.spec.Audit;
 import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
@@ -102,7 +102,7 @@ public final class ReplicationCommands {
         .flags(ADMIN, NOSCRIPT, NO_ASYNC_LOADING, NO_MULTI, BARRIER, SPANS_GROUP)
         .arguments(arg("replicationid", STRING), arg("offset", INTEGER))
         .audit(Audit.NEVER)
-.summary("Requests a partial or full resync. Sent by replicas.")
+        .summary("Requests a partial or full resync. Sent by replicas.")
         .handler(this::psync);
   }
 
@@ -229,7 +229,7 @@ public final class ReplicationCommands {
         .arity(1)
         .flags(ADMIN, NOSCRIPT, NO_ASYNC_LOADING, NO_MULTI, BARRIER, SPANS_GROUP)
         .audit(Audit.NEVER)
-.summary("Requests a full sync. Sent by older replicas and tools.")
+        .summary("Requests a full sync. Sent by older replicas and tools.")
         .handler(this::sync);
   }
 

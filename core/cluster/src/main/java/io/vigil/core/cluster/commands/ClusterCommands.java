@@ -14,7 +14,6 @@ import static io.vigil.core.spec.CommandFlag.NO_ASYNC_LOADING;
 import static io.vigil.core.spec.CommandFlag.STALE;
 import static io.vigil.core.spec.CommandSpec.command;
 
-import io.vigil.core.spec.Audit;
 import io.vigil.core.base.Address;
 import io.vigil.core.base.NumericAddress;
 import io.vigil.core.cluster.bus.Bus;
@@ -31,6 +30,7 @@ import io.vigil.core.command.common.Help;
 import io.vigil.core.command.common.Invocation;
 import io.vigil.core.resp.ReplyWriter;
 import io.vigil.core.spec.AclCategory;
+import io.vigil.core.spec.Audit;
 import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
@@ -286,7 +286,7 @@ public final class ClusterCommands {
             .tips(CHANCE)
             .arguments(arg("node-id", STRING))
             .audit(Audit.NEVER)
-.summary("Lists a primary's replicas in nodes.conf format.")
+            .summary("Lists a primary's replicas in nodes.conf format.")
             .complexity("O(N) for N replicas");
     if (replacedBy != null) {
       builder.deprecated("5.0.0", replacedBy);
@@ -312,7 +312,7 @@ public final class ClusterCommands {
         .tips(CHANCE)
         .arguments(arg("node-id", STRING))
         .audit(Audit.NEVER)
-.summary("Counts the active failure reports for a node.")
+        .summary("Counts the active failure reports for a node.")
         .complexity("O(N) for N reports")
         .handler(
             guarded(

@@ -6,7 +6,6 @@ import static io.vigil.core.spec.ArgumentSpec.arg;
 import static io.vigil.core.spec.ArgumentSpec.block;
 import static io.vigil.core.spec.ArgumentSpec.flag;
 
-import io.vigil.core.spec.Audit;
 import io.vigil.core.base.KeySlot;
 import io.vigil.core.cluster.local.ClusterContext;
 import io.vigil.core.cluster.migration.SlotMigration;
@@ -15,6 +14,7 @@ import io.vigil.core.cluster.topology.ClusterNode;
 import io.vigil.core.command.common.Invocation;
 import io.vigil.core.propagation.Position;
 import io.vigil.core.resp.ReplyWriter;
+import io.vigil.core.spec.Audit;
 import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandSpec;
 import io.vigil.core.spec.Origin;
@@ -190,7 +190,7 @@ record SlotMigrationCommands(
   private CommandSpec list() {
     return ClusterCommands.change("getslotmigrations", "9.0.0", 2)
         .audit(Audit.NEVER)
-.summary("Lists active and recent slot migrations.")
+        .summary("Lists active and recent slot migrations.")
         .complexity("O(N) for N migrations")
         .handler(common.guarded(this::list));
   }
@@ -230,7 +230,7 @@ record SlotMigrationCommands(
   private CommandSpec synchronise() {
     return ClusterCommands.change("syncslots", "9.0.0", -3)
         .audit(Audit.NEVER)
-.summary("Coordinates a slot migration between nodes. Internal.")
+        .summary("Coordinates a slot migration between nodes. Internal.")
         .complexity("That of the subcommand")
         .handler(common.guarded(this::synchronise));
   }

@@ -14,14 +14,14 @@ import static io.vigil.core.spec.CommandFlag.SPANS_GROUP;
 import static io.vigil.core.spec.CommandFlag.STALE;
 import static io.vigil.core.spec.CommandSpec.command;
 
-import io.vigil.core.config.ShownLines;
-import io.vigil.core.spec.Audit;
 import io.vigil.core.acl.AccessControl;
 import io.vigil.core.acl.AclLog;
 import io.vigil.core.acl.User;
 import io.vigil.core.base.Ascii;
+import io.vigil.core.config.ShownLines;
 import io.vigil.core.resp.ReplyWriter;
 import io.vigil.core.spec.AclCategory;
+import io.vigil.core.spec.Audit;
 import io.vigil.core.spec.Command;
 import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandGroup;
@@ -73,7 +73,7 @@ public final class AclCommands {
           .history("7.0.0", "Accepts selectors and read or write key patterns.")
           .arguments(arg("username", STRING), arg("rule", STRING).optional().multiple())
           .audit(Audit.masking(ShownLines::ofRule))
-.summary("Creates an ACL user or changes its rules.")
+          .summary("Creates an ACL user or changes its rules.")
           .complexity("O(N) for N rules given")
           .handler(AclCommands::setUser);
 
@@ -92,7 +92,7 @@ public final class AclCommands {
           .flags(BARRIER)
           .arguments(arg("username", STRING).multiple())
           .audit(Audit.masking(ShownLines::ofRule))
-.summary("Removes users and closes their connections.")
+          .summary("Removes users and closes their connections.")
           .complexity("O(1) per user")
           .handler(AclCommands::deleteUsers);
 
@@ -113,7 +113,7 @@ public final class AclCommands {
               "7.0.0", "Returns selectors, and keys and channels as the rules that allow them.")
           .arguments(arg("username", STRING))
           .audit(Audit.NEVER)
-.summary("Returns the rules of a user.")
+          .summary("Returns the rules of a user.")
           .complexity("O(N) for a user with N passwords and rules")
           .handler(AclCommands::getUser);
 
@@ -160,7 +160,7 @@ public final class AclCommands {
       admin("list", 2)
           .routing(Routing.OWN_SHARD.localIfReadOnly())
           .audit(Audit.NEVER)
-.summary("Lists all users and their rules in ACL file format.")
+          .summary("Lists all users and their rules in ACL file format.")
           .complexity("O(N) for N users")
           .handler(AclCommands::list);
 
@@ -174,7 +174,7 @@ public final class AclCommands {
       admin("users", 2)
           .routing(Routing.OWN_SHARD.localIfReadOnly())
           .audit(Audit.NEVER)
-.summary("Lists all user names.")
+          .summary("Lists all user names.")
           .complexity("O(N) for N users")
           .handler(AclCommands::users);
 
@@ -232,7 +232,7 @@ public final class AclCommands {
               arg("command", STRING),
               arg("arg", STRING).optional().multiple())
           .audit(Audit.NEVER)
-.summary("Checks whether a user may run a command, without running it.")
+          .summary("Checks whether a user may run a command, without running it.")
           .complexity("O(1)")
           .handler(AclCommands::dryRun);
 
@@ -296,7 +296,7 @@ public final class AclCommands {
           .flags(SPANS_GROUP)
           .arguments(oneOf("operation", arg("count", INTEGER), flag("reset", "RESET")).optional())
           .audit(Audit.ALWAYS.onlyIf(words -> words.count() > 2 && words.is(2, "RESET")))
-.summary("Lists recent ACL denials and authentication failures.")
+          .summary("Lists recent ACL denials and authentication failures.")
           .complexity("O(N) for N entries shown")
           .handler(AclCommands::log);
 

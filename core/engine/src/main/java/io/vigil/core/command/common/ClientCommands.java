@@ -15,7 +15,6 @@ import static io.vigil.core.spec.CommandFlag.STALE;
 import static io.vigil.core.spec.CommandFlag.TELLS_OF_INPUT;
 import static io.vigil.core.spec.CommandSpec.command;
 
-import io.vigil.core.spec.Audit;
 import io.vigil.core.env.Connection;
 import io.vigil.core.session.BlockedReason;
 import io.vigil.core.session.ClientLine;
@@ -24,6 +23,7 @@ import io.vigil.core.session.ClientPause;
 import io.vigil.core.session.Session;
 import io.vigil.core.session.Sessions;
 import io.vigil.core.spec.AclCategory;
+import io.vigil.core.spec.Audit;
 import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.CommandGroup;
@@ -149,7 +149,7 @@ public final class ClientCommands {
       toggle(admin("no-evict", "7.0.0", 3))
           .routing(Routing.CONNECTION)
           .audit(Audit.NEVER)
-.summary("Sets whether this connection is exempt from client eviction.")
+          .summary("Sets whether this connection is exempt from client eviction.")
           .handler(ClientCommands::noEvict);
 
   private static void noEvict(Invocation in) {
@@ -254,7 +254,7 @@ public final class ClientCommands {
                   .optional(),
               ClientFilter.NEWER_WORDS)
           .audit(Audit.NEVER)
-.summary("Lists client connections.")
+          .summary("Lists client connections.")
           .complexity("O(N) for N connections")
           .handler(ClientCommands::list);
 
@@ -344,7 +344,7 @@ public final class ClientCommands {
               arg("client-id", INTEGER),
               oneOf("timeout_error", flag("timeout", "TIMEOUT"), flag("error", "ERROR")).optional())
           .audit(Audit.NEVER)
-.summary("Unblocks a client that is in a blocking command.")
+          .summary("Unblocks a client that is in a blocking command.")
           .complexity("O(N) for N connections")
           .handler(ClientCommands::unblock);
 

@@ -10,10 +10,10 @@ import static io.vigil.core.spec.CommandFlag.NOSCRIPT;
 import static io.vigil.core.spec.CommandFlag.STALE;
 import static io.vigil.core.spec.CommandSpec.command;
 
-import io.vigil.core.spec.Audit;
 import io.vigil.core.config.ConfigRegistry.SetContext;
 import io.vigil.core.observe.Observations;
 import io.vigil.core.session.Sessions;
+import io.vigil.core.spec.Audit;
 import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
@@ -62,7 +62,7 @@ public final class ConfigCommands {
         .history("7.0.0", "Accepts several patterns in one call.")
         .arguments(block("parameter", arg("parameter", STRING)).multiple())
         .audit(Audit.NEVER)
-.summary("Returns the configuration parameters that match names or patterns.")
+        .summary("Returns the configuration parameters that match names or patterns.")
         .complexity("O(N) for N directives")
         .handler((Invocation in) -> get(in));
   }

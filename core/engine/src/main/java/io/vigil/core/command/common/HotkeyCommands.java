@@ -6,12 +6,12 @@ import static io.vigil.core.spec.ArgumentSpec.block;
 import static io.vigil.core.spec.ArgumentSpec.flag;
 import static io.vigil.core.spec.CommandSpec.command;
 
-import io.vigil.core.spec.Audit;
 import io.vigil.core.base.KeySlot;
 import io.vigil.core.base.Rng;
 import io.vigil.core.env.Env;
 import io.vigil.core.env.Timers.Timer;
 import io.vigil.core.observe.InfoText;
+import io.vigil.core.spec.Audit;
 import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.CommandGroup;
@@ -283,7 +283,7 @@ public final class HotkeyCommands {
     return sub("get", 2)
         .tips("nondeterministic_output", "request_policy:special", "response_policy:special")
         .audit(Audit.NEVER)
-.summary("Returns the hottest keys since tracking started.")
+        .summary("Returns the hottest keys since tracking started.")
         .complexity("O(N) for N keys returned")
         .handler(
             (Invocation in) -> {

@@ -8,13 +8,13 @@ import static io.vigil.core.spec.CommandFlag.NOSCRIPT;
 import static io.vigil.core.spec.CommandFlag.STALE;
 import static io.vigil.core.spec.CommandSpec.command;
 
-import io.vigil.core.spec.Audit;
 import io.vigil.core.base.Sequences;
 import io.vigil.core.observe.LatencyHistogram;
 import io.vigil.core.observe.LatencyMonitor;
 import io.vigil.core.observe.LatencyReport;
 import io.vigil.core.observe.Observations;
 import io.vigil.core.resp.ReplyWriter;
+import io.vigil.core.spec.Audit;
 import io.vigil.core.spec.Command;
 import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandGroup;
@@ -63,7 +63,7 @@ public final class LatencyCommands {
     return sub("doctor", "2.8.13", 2)
         .tips(CHANCE, NODES, SPECIAL)
         .audit(Audit.NEVER)
-.summary("Returns a readable analysis of latency spikes.")
+        .summary("Returns a readable analysis of latency spikes.")
         .complexity("O(1)")
         .handler(
             (Invocation in) ->
@@ -82,7 +82,7 @@ public final class LatencyCommands {
         .tips(CHANCE, NODES, SPECIAL)
         .arguments(arg("event", STRING))
         .audit(Audit.NEVER)
-.summary("Returns an ASCII graph of an event's latency spikes.")
+        .summary("Returns an ASCII graph of an event's latency spikes.")
         .complexity("O(1)")
         .handler((Invocation in) -> graph(in));
   }
@@ -101,7 +101,7 @@ public final class LatencyCommands {
         .tips(CHANCE, NODES, SPECIAL)
         .arguments(arg("event", STRING))
         .audit(Audit.NEVER)
-.summary("Lists an event's latency spikes.")
+        .summary("Lists an event's latency spikes.")
         .complexity("O(1)")
         .handler((Invocation in) -> history(in));
   }
@@ -124,7 +124,7 @@ public final class LatencyCommands {
     return sub("latest", "2.8.13", 2)
         .tips(CHANCE, NODES, SPECIAL)
         .audit(Audit.NEVER)
-.summary("Returns the latest latency spike of each event.")
+        .summary("Returns the latest latency spike of each event.")
         .complexity("O(1)")
         .handler((Invocation in) -> latest(in));
   }
@@ -169,7 +169,7 @@ public final class LatencyCommands {
         .tips(CHANCE, NODES, SPECIAL)
         .arguments(arg("command", STRING).optional().multiple())
         .audit(Audit.NEVER)
-.summary("Returns latency histograms per command.")
+        .summary("Returns latency histograms per command.")
         .complexity("O(N) for N commands reported")
         .handler((Invocation in) -> histogram(in));
   }

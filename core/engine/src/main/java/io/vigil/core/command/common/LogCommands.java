@@ -9,11 +9,11 @@ import static io.vigil.core.spec.CommandFlag.LOADING;
 import static io.vigil.core.spec.CommandFlag.STALE;
 import static io.vigil.core.spec.CommandSpec.command;
 
-import io.vigil.core.spec.Audit;
 import io.vigil.core.observe.CommandLog;
 import io.vigil.core.observe.Observations;
 import io.vigil.core.resp.ReplyWriter;
 import io.vigil.core.spec.ArgumentSpec;
+import io.vigil.core.spec.Audit;
 import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
@@ -113,7 +113,7 @@ public final class LogCommands {
         .history("4.0.0", "Returns the client's address and name.")
         .arguments(arg("count", INTEGER).optional())
         .audit(Audit.NEVER)
-.summary("Returns the newest entries of the slow log.")
+        .summary("Returns the newest entries of the slow log.")
         .complexity("O(N) for N entries returned")
         .handler(
             (Invocation in) -> {
@@ -126,7 +126,7 @@ public final class LogCommands {
     return sub("len", "2.2.12", 2)
         .tips(FOR_LENGTH)
         .audit(Audit.NEVER)
-.summary("Counts the entries of the slow log.")
+        .summary("Counts the entries of the slow log.")
         .complexity("O(1)")
         .handler((Invocation in) -> in.reply().integer(observed.slowLog.length()));
   }
@@ -197,7 +197,7 @@ public final class LogCommands {
         .tips(FOR_GET)
         .arguments(arg("count", INTEGER), type())
         .audit(Audit.NEVER)
-.summary("Returns the newest entries of a command log.")
+        .summary("Returns the newest entries of a command log.")
         .complexity("O(N) for N entries returned")
         .handler(
             (Invocation in) -> {
@@ -211,7 +211,7 @@ public final class LogCommands {
         .tips(FOR_LENGTH)
         .arguments(type())
         .audit(Audit.NEVER)
-.summary("Counts the entries of a command log.")
+        .summary("Counts the entries of a command log.")
         .complexity("O(1)")
         .handler((Invocation in) -> in.reply().integer(log(in, 2).length()));
   }

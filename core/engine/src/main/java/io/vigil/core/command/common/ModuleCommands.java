@@ -9,9 +9,9 @@ import static io.vigil.core.spec.CommandFlag.NO_ASYNC_LOADING;
 import static io.vigil.core.spec.CommandFlag.PROTECTED;
 import static io.vigil.core.spec.CommandSpec.command;
 
-import io.vigil.core.spec.Audit;
 import io.vigil.core.env.Log;
 import io.vigil.core.resp.ReplyWriter;
+import io.vigil.core.spec.Audit;
 import io.vigil.core.spec.BundledModule;
 import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandGroup;
@@ -59,7 +59,7 @@ public final class ModuleCommands {
         .flags(ADMIN, NOSCRIPT)
         .tips("nondeterministic_output_order")
         .audit(Audit.NEVER)
-.summary("Lists the built-in modules.")
+        .summary("Lists the built-in modules.")
         .handler((Invocation in) -> list(in.reply()));
   }
 
@@ -81,7 +81,7 @@ public final class ModuleCommands {
         .flags(ADMIN, NOSCRIPT, NO_ASYNC_LOADING, PROTECTED)
         .arguments(arg("path", STRING), arg("arg", STRING).optional().multiple())
         .audit(Audit.showing(1))
-.summary("Always fails: modules cannot be loaded.")
+        .summary("Always fails: modules cannot be loaded.")
         .handler(this::refuse);
   }
 
@@ -96,7 +96,7 @@ public final class ModuleCommands {
                 .multipleToken(),
             block("args", arg("arg", STRING)).token("ARGS").optional().multiple())
         .audit(Audit.showing(1))
-.summary("Always fails: modules cannot be loaded.")
+        .summary("Always fails: modules cannot be loaded.")
         .handler(this::refuse);
   }
 

@@ -11,15 +11,15 @@ import static io.vigil.core.spec.CommandFlag.SENTINEL;
 import static io.vigil.core.spec.CommandFlag.STALE;
 import static io.vigil.core.spec.CommandSpec.command;
 
-import java.util.stream.IntStream;
 import io.vigil.core.base.Arguments;
-import io.vigil.core.spec.Audit;
 import io.vigil.core.session.Exclusive;
+import io.vigil.core.spec.Audit;
 import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
 import io.vigil.core.spec.Routing;
 import io.vigil.core.spec.Routing.Node;
+import java.util.stream.IntStream;
 
 /** SHUTDOWN. */
 public final class ShutdownCommand {
@@ -39,13 +39,14 @@ public final class ShutdownCommand {
               flag("force", "FORCE").since("7.0.0").optional(),
               flag("abort", "ABORT").since("7.0.0").optional())
           .audit(Audit.beforeRun(5).onlyIf(ShutdownCommand::hasOnlyOptions))
-.summary("Shuts the server down, saving first if configured or requested.")
+          .summary("Shuts the server down, saving first if configured or requested.")
           .complexity("O(N) if it saves N keys, otherwise O(1)")
           .handler(ShutdownCommand::shutdown);
 
   /** Anything else is a syntax error, and may be a password. */
   private static boolean hasOnlyOptions(Arguments words) {
-    return IntStream.range(1, words.count()).allMatch(i -> words.text(i, 16).matches("(?i)nosave|save|now|force|safe|failover|abort"));
+    return IntStream.range(1, words.count())
+        .allMatch(i -> words.text(i, 16).matches("(?i)nosave|save|now|force|safe|failover|abort"));
   }
 
   private static void shutdown(Invocation in) {

@@ -5,9 +5,9 @@ import static io.vigil.core.spec.CommandFlag.NOSCRIPT;
 import static io.vigil.core.spec.CommandFlag.STALE;
 import static io.vigil.core.spec.CommandSpec.command;
 
-import io.vigil.core.spec.Audit;
 import io.vigil.core.command.common.Help;
 import io.vigil.core.command.common.Invocation;
+import io.vigil.core.spec.Audit;
 import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
 import io.vigil.core.spec.Routing;
@@ -59,7 +59,7 @@ public final class BackupCommands {
     return sub("list")
         .flags(ADMIN, STALE)
         .audit(Audit.NEVER)
-.summary("Lists the backup's immutable files.")
+        .summary("Lists the backup's immutable files.")
         .handler(
             (Invocation in) -> {
               List<String> files = backup.finishedFiles();
@@ -72,7 +72,7 @@ public final class BackupCommands {
     return sub("status")
         .flags(ADMIN, STALE)
         .audit(Audit.NEVER)
-.summary("Returns the backup's status.")
+        .summary("Returns the backup's status.")
         .handler((Invocation in) -> status(in));
   }
 

@@ -1,6 +1,5 @@
 package io.vigil.core.group.status;
 
-import java.util.LinkedHashMap;
 import io.vigil.core.acl.AuditLog;
 import io.vigil.core.base.Address;
 import io.vigil.core.base.JsonObject;
@@ -16,6 +15,7 @@ import io.vigil.core.observe.ChartSample;
 import io.vigil.core.router.KnownShard;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;

@@ -145,9 +145,16 @@ final class HistoryView {
   /** The audit lines of all nodes, newest first. */
   static List<JsonObject> audit(List<GroupHistory> shards) {
     return shards.stream()
-        .flatMap(each -> Stream.concat(each.all(Kind.AUDIT).stream(), each.all(Kind.FAILED_LOGIN).stream()))
+        .flatMap(
+            each ->
+                Stream.concat(each.all(Kind.AUDIT).stream(), each.all(Kind.FAILED_LOGIN).stream()))
         .sorted(NEWEST_FIRST)
-        .map(each -> new JsonObject().put("timeMs", each.timeMs()).putBytes("node", each.node()).putBytes("text", each.fields().text("text")))
+        .map(
+            each ->
+                new JsonObject()
+                    .put("timeMs", each.timeMs())
+                    .putBytes("node", each.node())
+                    .putBytes("text", each.fields().text("text")))
         .toList();
   }
 }

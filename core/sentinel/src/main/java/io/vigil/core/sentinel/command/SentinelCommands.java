@@ -2,7 +2,6 @@ package io.vigil.core.sentinel.command;
 
 import static io.vigil.core.spec.CommandSpec.command;
 
-import io.vigil.core.spec.Audit;
 import io.vigil.core.base.Address;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.Arithmetic;
@@ -31,6 +30,7 @@ import io.vigil.core.sentinel.monitor.MonitoredPrimary;
 import io.vigil.core.sentinel.monitor.MonitoredReplica;
 import io.vigil.core.spec.ArgumentSpec;
 import io.vigil.core.spec.ArgumentSpec.Type;
+import io.vigil.core.spec.Audit;
 import io.vigil.core.spec.CommandContext;
 import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandFlag;

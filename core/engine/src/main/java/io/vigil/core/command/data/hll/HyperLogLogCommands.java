@@ -5,7 +5,6 @@ import static io.vigil.core.spec.ArgumentSpec.keyArg;
 import static io.vigil.core.spec.CommandSpec.command;
 import static io.vigil.core.spec.KeySpec.key;
 
-import io.vigil.core.spec.Audit;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.keyspace.Database;
@@ -14,6 +13,7 @@ import io.vigil.core.keyspace.Item;
 import io.vigil.core.keyspace.NotifyClass;
 import io.vigil.core.spec.AclCategory;
 import io.vigil.core.spec.ArgumentSpec.Type;
+import io.vigil.core.spec.Audit;
 import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.CommandGroup;
@@ -311,7 +311,7 @@ public final class HyperLogLogCommands {
           .categories(AclCategory.HYPERLOGLOG)
           .systemCommand()
           .audit(Audit.NEVER)
-.summary("Runs the HyperLogLog self-test, which takes several seconds.")
+          .summary("Runs the HyperLogLog self-test, which takes several seconds.")
           .complexity("N/A")
           .handler((DataInvocation call) -> selfTest(call));
 

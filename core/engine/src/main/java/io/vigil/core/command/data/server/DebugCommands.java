@@ -2,7 +2,6 @@ package io.vigil.core.command.data.server;
 
 import static io.vigil.core.spec.CommandSpec.command;
 
-import io.vigil.core.spec.Audit;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.Numbers;
 import io.vigil.core.command.common.Help;
@@ -13,6 +12,7 @@ import io.vigil.core.keyspace.KeyspaceSettings;
 import io.vigil.core.keyspace.ListLimits;
 import io.vigil.core.keyspace.ValueType;
 import io.vigil.core.resp.ReplyWriter;
+import io.vigil.core.spec.Audit;
 import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.CommandGroup;
@@ -171,7 +171,7 @@ public final class DebugCommands {
             CommandFlag.PROTECTED)
         .systemCommand()
         .audit(Audit.beforeRun(1))
-.summary("Provides debugging and test hooks.")
+        .summary("Provides debugging and test hooks.")
         .complexity("That of the subcommand")
         .handler((DataInvocation call) -> run(call));
   }
