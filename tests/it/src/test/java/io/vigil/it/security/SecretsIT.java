@@ -94,14 +94,16 @@ class SecretsIT {
               "canary-command canary-argument",
               "CLIENT SETNAME canary-client",
               "PUBLISH canary-channel canary-message",
-              "ACL SETUSER canary-user on >canary-password ~canary*",
-              "AUTH canary-user canary-wrong",
+              "ACL SETUSER audited on >canary-password ~*",
+              "AUTH audited canary-wrong",
+              "AUTH canary-mistyped canary-wrong",
               "EVAL return{err=KEYS[1]..'\\32locked'} 1 canary-key",
               "SETRANGE canary-large 26500000 canary-value")) {
         GroupProcesses.ask(port, command.split(" "));
       }
       awaitStatus(port, "balancing cannot split");
       awaitStatus(port, "canary-large");
+      awaitConsole(port, "cmd=ACL SETUSER audited");
 
       for (int node : List.of(port, second.ports.getFirst())) {
         awaitConsole(node, "balancing cannot split");
