@@ -7,12 +7,14 @@ import io.vigil.core.command.common.ConfigCommands;
 import io.vigil.core.command.common.ConnectionCommands;
 import io.vigil.core.command.common.HotkeyCommands;
 import io.vigil.core.command.common.IntrospectionCommands;
+import io.vigil.core.command.common.Invocation;
 import io.vigil.core.command.common.LatencyCommands;
 import io.vigil.core.command.common.LogCommands;
 import io.vigil.core.command.common.ModuleCommands;
 import io.vigil.core.command.common.PubSubCommands;
 import io.vigil.core.command.common.ShutdownCommand;
 import io.vigil.core.command.common.StatusCommands;
+import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.command.data.NoteCarrier;
 import io.vigil.core.command.data.generic.MemoryCommands;
 import io.vigil.core.command.data.server.DebugCommands;
@@ -72,7 +74,12 @@ final class NodeCommands {
         .map(node.search::adapt)
         .map(NoteCarrier::adapt)
         .map(node.userStats::adapt)
-        .map(new AuditedCommands(node.mode::isPassedOn)::adapt)
+        .map(new AuditedCommands(in -> node.mode.isPassedOn(in) || runsOnCopy(node, in))::adapt)
         .toList();
+  }
+
+  /** True in a script under SCRIPT DEBUG YES. */
+  private static boolean runsOnCopy(Node node, Invocation in) {
+    return in instanceof DataInvocation call && call.keyspace() != node.keyspace;
   }
 }

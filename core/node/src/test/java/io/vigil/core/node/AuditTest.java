@@ -104,6 +104,17 @@ class AuditTest {
   }
 
   @Test
+  void aDebuggedScriptThatFlushesACopyGetsNoLine() {
+    alice.call("SET", "key", "value");
+    alice.call("SCRIPT", "DEBUG", "YES");
+    alice.send("EVAL", "return redis.call('flushall')", "0").pump();
+    alice.send("continue").pump();
+    assertThat(alice.takeText()).endsWith("+OK\r\n");
+    assertThat(tester.text("DBSIZE")).isEqualTo(":1\r\n");
+    assertThat(lines()).isEmpty();
+  }
+
+  @Test
   void aRefusedCommandAndARenamedOnesNameStayOut() {
     tester.node().services().table().rename("flushall", "hunter2");
     TestClient app = tester.connect();

@@ -14,14 +14,15 @@ import java.util.function.Predicate;
  * Wraps the commands that declare an {@link Audit}, so that the others pay nothing. A command that
  * fails gets no line: it has changed nothing, and any of its arguments may be a misplaced password.
  *
- * @param isCopy true for a command that a node has passed on, if another node logs the original
+ * @param isExempt true for a call that another node logs, or that changes only a copy of the data
  */
-public record AuditedCommands(Predicate<Invocation> isCopy) {
+public record AuditedCommands(Predicate<Invocation> isExempt) {
   /** More than a line shows, so that it can mark the cut. */
   private static final int READ_CHARACTERS = 1024;
 
   public CommandSpec adapt(CommandSpec declared) {
-    CommandSpec spec = declared.withSubcommands(this::adapt);
+    CommandSpec spec =
+        declared.subcommands().isEmpty() ? declared : declared.withSubcommands(this::adapt);
     return spec.handler() == null || spec.audit() == Audit.NEVER
         ? spec
         : spec.withHandler(in -> run(spec, (Invocation) in));
@@ -29,7 +30,7 @@ public record AuditedCommands(Predicate<Invocation> isCopy) {
 
   private void run(CommandSpec spec, Invocation in) {
     Audit audit = spec.audit();
-    if (in.origin().mustObey() || !audit.applies().test(in.arguments()) || isCopy.test(in)) {
+    if (in.origin().mustObey() || !audit.applies().test(in.arguments()) || isExempt.test(in)) {
       spec.handler().run(in);
       return;
     }
