@@ -7,6 +7,7 @@ import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.command.data.LongCommands;
 import io.vigil.core.keyspace.ExpiryMode;
 import io.vigil.core.keyspace.Keyspace;
+import io.vigil.core.observe.Observations;
 import io.vigil.core.reply.ReplyGate;
 import io.vigil.core.resp.RequestIndex;
 import io.vigil.core.resp.UpcomingKeys;
@@ -44,8 +45,8 @@ public final class CommandCore implements CommandRunner, LongCommands.Surroundin
   private boolean importing;
 
   public CommandCore(
-      Services services, Dispatcher dispatcher, DataInvocation invocation, UserStats users) {
-    this.users = users;
+      Services services, Dispatcher dispatcher, DataInvocation invocation, Observations observed) {
+    this.users = new UserStats(services, observed);
     this.dispatcher = dispatcher;
     this.invocation = invocation;
     this.keyspace = invocation.keyspace();
@@ -54,6 +55,10 @@ public final class CommandCore implements CommandRunner, LongCommands.Surroundin
     this.tracking = services.tracking();
     this.exclusive = services.sessions().exclusive();
     pause.onEnd(this::serveBetweenCommands);
+  }
+
+  public UserStats users() {
+    return users;
   }
 
   /** Binds the reply gate; once, before anything runs. */

@@ -31,7 +31,7 @@ public final class UserStats {
   private long chargedNanos;
   private long periodStartNanos;
 
-  public UserStats(Services services, Observations observed) {
+  UserStats(Services services, Observations observed) {
     this.services = services;
     this.stats = observed.stats;
     observed.info.section("userstats", this::write);

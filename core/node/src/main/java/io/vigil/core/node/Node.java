@@ -22,7 +22,6 @@ import io.vigil.core.execution.Guards;
 import io.vigil.core.execution.NodeEffects;
 import io.vigil.core.execution.ProtectedCommands;
 import io.vigil.core.execution.Statistics;
-import io.vigil.core.execution.UserStats;
 import io.vigil.core.forwarding.NearCaches;
 import io.vigil.core.group.Group;
 import io.vigil.core.info.InfoSections;
@@ -107,7 +106,6 @@ public final class Node {
   final NodeEffects effects;
   final NodeConditions conditions;
   final Statistics statistics;
-  final UserStats userStats;
   final CommandCore core;
   final Scripting scripting;
   final FunctionFiles functions;
@@ -185,8 +183,7 @@ public final class Node {
     keyspace.bindEffects(effects);
     search = new Search(env, keyspace, types, propagation, new SearchConditions(this));
     DataInvocation invocation = new DataInvocation(services, dispatcher, keyspace, effects);
-    userStats = new UserStats(services, observed);
-    core = new CommandCore(services, dispatcher, invocation, userStats);
+    core = new CommandCore(services, dispatcher, invocation, observed);
     invocation.longCommands(new LongCommands(invocation, sessions.exclusive(), env.timers(), core));
     DataInvocation scriptCalls = new DataInvocation(services, dispatcher, keyspace, effects);
     scripting = new Scripting(services, settings, scriptCalls, conditions);

@@ -73,7 +73,7 @@ final class NodeCommands {
     return node.mode.adapt(specs).stream()
         .map(node.search::adapt)
         .map(NoteCarrier::adapt)
-        .map(node.userStats::adapt)
+        .map(node.core.users()::adapt)
         .map(new AuditedCommands(in -> node.mode.isPassedOn(in) || runsOnCopy(node, in))::adapt)
         .toList();
   }
