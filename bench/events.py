@@ -5,7 +5,7 @@ off:     server CPU per pipelined SET, GET and INCR without a stream, against th
 write:   server CPU per SET that makes an entry, against SET and the same XADD in a transaction. Both write an AOF.
 expiry:  the delay from a key's expiry time until a client has its entry, or Valkey's notification, among a million keys with TTLs.
 
-The two sides of a CPU row take turns, and the figures are medians.
+The two sides of a CPU row take short turns, since a shared machine's speed drifts. The figures are medians, also that of the turns' ratios.
 """
 import argparse
 import math
@@ -59,7 +59,8 @@ def meter(server: Server, commands: list[Command], batches: int) -> Callable[[],
 def compare(label: str, rounds: int, first: Callable[[], float], second: Callable[[], float]) -> None:
     samples = [(first(), second()) for _ in range(2 * rounds)][rounds:]
     ours, other = (statistics.median(side) for side in zip(*samples, strict=True))
-    print(f"| {label} | {ours:.0f} ns | {other:.0f} ns | {ours / other:.2f} |", flush=True)
+    ratio = statistics.median(one / two for one, two in samples)
+    print(f"| {label} | {ours:.0f} ns | {other:.0f} ns | {ratio:.2f} |", flush=True)
 
 
 def off(args: argparse.Namespace) -> None:
@@ -67,7 +68,7 @@ def off(args: argparse.Namespace) -> None:
         servers = [start(cleanup, command, PORT + i) for i, command in enumerate((args.vigil, args.before))]
         for name, rest in ("SET", ("1000",)), ("GET", ()), ("INCR", ()):
             commands: list[Command] = [(name, f"key:{i}", *rest) for i in range(DEPTH)]
-            compare(f"Pipelined {name}", args.rounds, meter(servers[0], commands, 600), meter(servers[1], commands, 600))
+            compare(f"Pipelined {name}", args.rounds, meter(servers[0], commands, 40), meter(servers[1], commands, 40))
 
 
 def write(args: argparse.Namespace) -> None:
@@ -81,7 +82,7 @@ def write(args: argparse.Namespace) -> None:
         ours = start(cleanup, args.vigil, PORT, *files, "--vigil-event-stream", "events set key:*")
         other = start(cleanup, args.vigil, PORT + 1, *files)
         by_hand = [command for key in keys for command in transaction(key)]
-        compare("SET with an entry", args.rounds, meter(ours, [("SET", key, "1000") for key in keys], 200), meter(other, by_hand, 200))
+        compare("SET with an entry", args.rounds, meter(ours, [("SET", key, "1000") for key in keys], 14), meter(other, by_hand, 14))
 
 
 def entries(client: Client) -> Iterator[bytes]:
@@ -138,7 +139,7 @@ def main() -> None:
     parser.add_argument("--before", default="bin/vigil-server", help="for off: the server of a build without event streams")
     parser.add_argument("--valkey", default="valkey-server")
     parser.add_argument("--only", default="off,write,expiry")
-    parser.add_argument("--rounds", type=int, default=9)
+    parser.add_argument("--rounds", type=int, default=135)
     args = parser.parse_args()
     for name in args.only.split(","):
         {"off": off, "write": write, "expiry": expiry}[name](args)
