@@ -152,6 +152,7 @@ class FateTest implements GroupFixture {
   @ParameterizedTest
   @EnumSource
   void theRestOfAPipelineOrTransactionGetsAnError(Entry entry) {
+    scenario.network.splitsMessages = false; // Each part of a pipeline is one write.
     SimMachine machine = entry.of(scenario, group);
     RawClient caller = connect(machine);
     RawClient loader = connect(machine);
