@@ -289,10 +289,9 @@ public final class Relay implements CommandRunner {
     }
     Channel channel =
         new Channel(this, session, ConnectionState.INITIAL.updatedFrom(session), new Attempts());
+    boolean isDefault = !site.isNode() || session.identity() == sessions.defaultIdentity();
     channel.presumed =
-        session.needsAuthentication()
-            || (session.identity() == sessions.defaultIdentity()
-                && session.identity().hasNoPassword());
+        session.needsAuthentication() || (isDefault && session.identity().hasNoPassword());
     session.attach(channel);
     return channel;
   }
