@@ -47,6 +47,7 @@ class EveryDirectiveTest {
           "7 7 7",
           "pubsub 7 7 7",
           "max:1m:1h",
+          "changes del order:*",
           "3");
 
   /** The fields that may differ, as {@code Class.field} patterns, and why. */
