@@ -74,7 +74,8 @@ class StoredFormatsIT {
   @Test
   void aofWithAclFileAndRewrittenConfiguration() throws IOException {
     install("format-1/aof");
-    assertOpens("vigil.conf");
+    // The recorded reply to ACL GETUSER has Redis 7's form.
+    assertOpens("vigil.conf", "--vigil-redis-version", "7");
   }
 
   @Test

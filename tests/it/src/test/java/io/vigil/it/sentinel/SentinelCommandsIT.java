@@ -199,7 +199,11 @@ final class SentinelCommandsIT {
       "sentinel down-after-milliseconds dead 300"
     };
     sentinels.add(SentinelProcess.stock(directory, lines));
-    sentinels.add(SentinelProcess.ours(directory, lines));
+    // The stock Sentinel is Redis 7's.
+    Stream<String> version = Stream.of("vigil-redis-version 7");
+    sentinels.add(
+        SentinelProcess.ours(
+            directory, Stream.concat(Stream.of(lines), version).toArray(String[]::new)));
     for (SentinelProcess sentinel : sentinels) {
       Await.until(
           () -> "the Sentinels know all: " + sentinel.output(),
