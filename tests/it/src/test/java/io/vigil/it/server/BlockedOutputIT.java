@@ -89,7 +89,8 @@ class BlockedOutputIT {
       strings = {
         "bin/vigil-server",
         "bin/vigil-sentinel empty.conf",
-        "vigil proxy --vigil-group-client-timeout 1000 --group 127.0.0.1:NODE"
+        "vigil proxy --vigil-group-client-timeout 1000 --vigil-group-outage-errors yes"
+            + " --group 127.0.0.1:NODE"
       })
   void aProgramStartsAndEndsWithAFullPipe(String program) throws IOException {
     Files.createFile(folder.resolve("empty.conf"));
