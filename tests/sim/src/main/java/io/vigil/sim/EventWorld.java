@@ -102,6 +102,8 @@ final class EventWorld {
     writer = proxy.connect();
     writer.call("CONFIG", "SET", "vigil-event-stream", "events set,del,expired,evicted k* values");
     writer.call("XGROUP", "CREATE", "events", "g", "0", "MKSTREAM");
+    // Without this group, acknowledged entries would go before keys are evicted.
+    writer.call("XGROUP", "CREATE", "events", "idle", "0");
     consumer = new ClientLink(scenario.clients, proxy.address(), proxy.port(), () -> {});
     consume();
     for (int round = 0; round < ROUNDS; round++) {

@@ -17,6 +17,10 @@ import java.util.stream.Collectors;
  */
 public final class EventRules extends ListDirective<EventRules.Line> {
   public static final String NAME = "vigil-event-stream";
+  public static final String NOT_WITH_SLOTS =
+      NAME
+          + " does not work with shards or in a cluster, where a key and the stream can be on"
+          + " different nodes.";
 
   /** What keyspace notifications report of a change. */
   public static final List<String> EVENTS =
@@ -105,9 +109,7 @@ public final class EventRules extends ListDirective<EventRules.Line> {
     setUnavailable(
         () ->
             isSet() && (settings.clusterEnabled.get() || settings.vigilShards.isSet())
-                ? NAME
-                    + " does not work with shards or in a cluster, where a key and the stream can"
-                    + " be on different nodes."
+                ? NOT_WITH_SLOTS
                 : null);
   }
 

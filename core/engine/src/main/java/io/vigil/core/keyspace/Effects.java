@@ -34,10 +34,18 @@ public interface Effects {
    * The one call before the fact, where {@link KeyspaceSettings#hasEventStreams} asks for it: a key
    * is about to be deleted or to expire, or a field of it.
    *
-   * @param event the one that usually follows
+   * @param event the one that usually follows; null for a stream that is overwritten
    * @param fieldValue null for the whole key
    */
   default void removing(Database database, long record, String event, Item fieldValue) {}
+
+  /** An event stream has lost entries that a consumer group had not acknowledged. */
+  default void entriesLost(byte[] key, long entries) {}
+
+  /** True if the entries of so many events wait that further expiries should come later. */
+  default boolean isStepFull() {
+    return false;
+  }
 
   /**
    * A key has been deleted to make room: propagate DEL or UNLINK, emit the {@code evicted} event,

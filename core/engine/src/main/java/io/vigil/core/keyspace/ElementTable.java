@@ -5,7 +5,7 @@ import io.vigil.core.base.Rng;
 import io.vigil.core.structure.Table;
 import java.util.Arrays;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongConsumer;
+import java.util.function.LongPredicate;
 
 /**
  * A big hash or set, or the members of a big sorted set: a table like that of the database itself.
@@ -230,10 +230,10 @@ public class ElementTable extends Structure {
   /**
    * Removes the due elements of the segment that is due first.
    *
-   * @param removing is shown each of them just before it goes
+   * @param mayGo is asked just before each of them goes; those that it keeps are due again
    * @return the work done
    */
-  public long removeDue(long timeMs, LongConsumer removing) {
+  public long removeDue(long timeMs, LongPredicate mayGo) {
     Records records = records();
     // What a snapshot must know of the deadlines it must know now.
     preserves();
@@ -248,11 +248,16 @@ public class ElementTable extends Structure {
         table.noteDeadline(records.hash(element), records.deadlineMs(element));
       }
     }
+    long work = 1 + candidates;
     for (int i = 0; i < count; i++) {
-      removing.accept(due[i]);
-      remove(due[i]);
+      if (mayGo.test(due[i])) {
+        remove(due[i]);
+        work += 4;
+      } else {
+        table.noteDeadline(records.hash(due[i]), records.deadlineMs(due[i]));
+      }
     }
-    return 1 + candidates + 4L * count;
+    return work;
   }
 
   // ---- Change ----

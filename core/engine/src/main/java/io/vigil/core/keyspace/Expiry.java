@@ -167,7 +167,10 @@ public final class Expiry {
     }
     long work = 1 + (due == most ? due : candidates) + 4L * due;
     for (int i = 0; i < due; i++) {
-      if (database.isExpired(dueRecords[i])) {
+      if (isStepFull()) {
+        database.table().noteDeadline(dueRecords[i], earliestDeadlineMs(dueRecords[i]));
+        work -= 4;
+      } else if (database.isExpired(dueRecords[i])) {
         expire(dueRecords[i]);
         stats.activelyExpiredKeys++;
       } else {
@@ -177,6 +180,16 @@ public final class Expiry {
       }
     }
     return work;
+  }
+
+  /** See {@link Effects#isStepFull}. */
+  public boolean isStepFull() {
+    return database.keyspace().effects().isStepFull();
+  }
+
+  /** True if a read that meets any number of expired keys should hide the rest, not delete them. */
+  public boolean hidesRest() {
+    return isStepFull() && !database.keyspace().isLinearizable();
   }
 
   /** The deadline of a key, or a moment no later than those of its fields, if that is earlier. */

@@ -155,6 +155,7 @@ public final class KeyOperations {
         return null;
       }
       key = database.key(record);
+      deletes &= !database.expiry().hidesRest();
       if (!database.isExpired(record)
           || database.live(database.peekStored(key, 0, key.length), false) != 0) {
         return key;

@@ -42,6 +42,7 @@ import java.util.function.BooleanSupplier;
  */
 public final class Keyspace {
   private static final long COMPACTION_STEP_UNITS = 16_384;
+  private static final long DELIVERY_ROOM_BYTES = 1 << 20;
 
   /** Snapshots in a row, none finished, after which epochs would soon come round again. */
   private static final int EPOCH_LIMIT = 60_000;
@@ -244,7 +245,7 @@ public final class Keyspace {
     effects = receiver;
   }
 
-  Effects effects() {
+  public Effects effects() {
     return effects;
   }
 
@@ -354,8 +355,13 @@ public final class Keyspace {
     return database.records().allocator.canAllocate(bytes);
   }
 
-  /** As {@link #canTake} for an event's entry, which may use the room that writes leave. */
+  /** As {@link #canTakeDelivery} for an event's entry, which leaves room for its delivery. */
   public boolean canTakeEvent(long bytes) {
+    return canTakeDelivery(bytes + DELIVERY_ROOM_BYTES);
+  }
+
+  /** As {@link #canTake} for an event stream's consumer, who may use the room that writes leave. */
+  public boolean canTakeDelivery(long bytes) {
     long pageBytes = pool.newPageBytes(bytes + (64 << 10)); // A replica asks for this much more.
     return pageBytes == 0 || account.committedBytes() + pageBytes <= account.eventLimitBytes();
   }
@@ -692,6 +698,9 @@ public final class Keyspace {
     long used = 0;
     for (Database database : databases) {
       while (used < workUnits && database.expiry().earliestDeadlineMs() < clock.wallMs()) {
+        if (database.expiry().isStepFull()) {
+          return used == 0 ? 0 : workUnits;
+        }
         used += database.expiry().expireSegment();
       }
     }

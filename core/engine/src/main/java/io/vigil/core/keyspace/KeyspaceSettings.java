@@ -25,7 +25,7 @@ public final class KeyspaceSettings {
   List<ByteString> eventStreams = List.of();
 
   /** True if there are any. {@link Effects} then sees what is about to be removed. */
-  boolean hasEventStreams;
+  public boolean hasEventStreams;
 
   /** True under an LFU policy: access clocks count frequency, not idleness. */
   public boolean lfu;

@@ -32,7 +32,7 @@ public final class KeyspaceStats {
   /** {@code vigil_events_dropped}: events that their stream could not take. */
   public long eventsDropped;
 
-  /** {@code vigil_events_removed_unread}: entries that went before a consumer group read them. */
+  /** {@code vigil_events_removed_unread}: entries that went before a group acknowledged them. */
   public long eventsRemovedUnread;
 
   /** {@code lazyfreed_objects}: big collections whose memory was given back a step at a time. */

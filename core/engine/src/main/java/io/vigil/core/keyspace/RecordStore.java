@@ -86,7 +86,10 @@ public final class RecordStore {
   long overwrite(long old, Records.Shape value, long deadlineMs) {
     keyspace.storedTypes |= 1 << value.type;
     value.epoch = keyspace.epoch();
-    wakeBlocked(old);
+    if (records.valueType(old).wakesOnDelete()) {
+      database.removing(old, null, null);
+      wakeBlocked(old);
+    }
     contents.fieldDeadlines -= records.hasFieldDeadlines(old) ? 1 : 0;
     long oldDeadlineMs = records.deadlineMs(old);
     value.deadlineMs = deadlineMs == KEEP_DEADLINE ? oldDeadlineMs : deadlineMs;

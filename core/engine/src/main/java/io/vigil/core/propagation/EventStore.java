@@ -17,7 +17,7 @@ public interface EventStore {
    */
   long append(long record, byte[][] xadd);
 
-  /** Trims a stream that has outgrown a length; returns how many unread entries it has lost. */
+  /** Trims a stream that has outgrown a length; returns how many unacknowledged entries went. */
   long trim(long record, byte[] key, long maxLength);
 
   /**
@@ -26,6 +26,18 @@ public interface EventStore {
    */
   void shrink(long record, byte[] key);
 
-  /** How many entries the slowest group has not read; 0 for a key of another type. */
-  long unread(long record);
+  /**
+   * True if the oldest node of entries may go before a key is evicted or a write refused: all
+   * groups have acknowledged it, or there are none and the stream is large.
+   */
+  boolean hasSpare(long record);
+
+  /** Removes some of the nodes that {@link #hasSpare} has found. */
+  void removeSpare(long record, byte[] key);
+
+  /** The memory that the entries take; 0 for a key of another type. */
+  long bytes(long record);
+
+  /** How many entries the slowest group has not acknowledged; 0 for a key of another type. */
+  long unacknowledged(long record);
 }

@@ -192,6 +192,7 @@ final class CommandCalls {
       }
       if (!run.mustObey()
           && COPIES_PER_EFFECT * words.totalBytes()
+                  + conditions.entryBytes(command, words, session.database())
               > sessions.budget().freeBytes() - sessions.budget().floorBytes() / 2) {
         return sessions.budget().refusal();
       }

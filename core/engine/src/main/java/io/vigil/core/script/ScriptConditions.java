@@ -1,6 +1,8 @@
 package io.vigil.core.script;
 
+import io.vigil.core.base.Arguments;
 import io.vigil.core.command.common.Invocation;
+import io.vigil.core.spec.Command;
 import io.vigil.core.spec.Obstacle;
 
 /** What the calls of a script ask of the node before a command runs. */
@@ -23,6 +25,11 @@ public interface ScriptConditions {
 
   /** There was no memory left before the command that runs the script. */
   boolean lackedMemory();
+
+  /** The buffers that a command needs for its entries in event streams. */
+  default long entryBytes(Command command, Arguments arguments, int database) {
+    return 0;
+  }
 
   /**
    * What the calls of a script may reach that runs in {@code invocation}.

@@ -7,6 +7,7 @@ import io.vigil.core.command.common.Services;
 import io.vigil.core.config.Settings;
 import io.vigil.core.env.Log;
 import io.vigil.core.env.Timers;
+import io.vigil.core.execution.EventStreams;
 import io.vigil.core.execution.NodeEffects;
 import io.vigil.core.group.MemoryLimits;
 import io.vigil.core.keyspace.EvictionPolicy;
@@ -80,6 +81,12 @@ public final class Eviction {
   /** The excess that an import has left. It goes with that import's keys, so it evicts no other. */
   private long toleratedBytes;
 
+  /**
+   * What evictions have added to event streams. It does not count against {@code maxmemory}, or the
+   * entry of each small key that goes would make the next one go.
+   */
+  private long entryBytes;
+
   private long nextImportWarningMs = Long.MIN_VALUE;
   private Timers.Timer timer;
   private final SpanTime exceeded;
@@ -127,6 +134,15 @@ public final class Eviction {
     boolean obeys = replication.role.isReplica() || loading.isActive();
     account.leaveRoom(sessions.budget().stateRoomBytes(), obeys ? Long.MAX_VALUE : keptBytes);
     account.leaveRoomForEvents(!obeys && settings.vigilEventStream.isSet());
+  }
+
+  /** Follows the size of the event streams, and warns of one that crowds out the other keys. */
+  public void reviewEventStreams() {
+    EventStreams streams = effects.streams();
+    entryBytes = streams == null ? 0 : Math.min(entryBytes, streams.storedBytes());
+    if (streams != null && memory.countedBytes() > effectiveLimitBytes() / 8 * 7) {
+      streams.warnOfBacklog(effectiveLimitBytes() / 16);
+    }
   }
 
   /**
@@ -232,7 +248,7 @@ public final class Eviction {
   /** Without the buffer of an import's link, which holds each value only until it is stored. */
   private long countedBytes() {
     long linkBytes = reservation == null ? 0 : sessions.memory().bytes(reservation.link);
-    return memory.countedBytes() - messageBytes() - linkBytes;
+    return memory.countedBytes() - messageBytes() - linkBytes - entryBytes;
   }
 
   // ---- imports into a shard
@@ -362,20 +378,29 @@ public final class Eviction {
     return keyspace.evictor().hasCandidates() && decidesEviction();
   }
 
+  /** As {@link #isEnabled}, or an event stream has entries that nobody needs. */
+  public boolean canFree() {
+    return isEnabled() || (hasSpareEntries() && decidesEviction());
+  }
+
+  private boolean hasSpareEntries() {
+    return effects.streams() != null && effects.streams().streamWithSpare() != null;
+  }
+
   /** Evicts up to {@code bytes} within one time slice; false if nothing more can be evicted. */
   boolean evict(long bytes) {
     return bytes > 0 && mayEvict() && free(bytes) != State.FAILED;
   }
 
   private State free(long excess) {
-    if (settings.maxMemoryPolicy.is("noeviction")) {
+    if (settings.maxMemoryPolicy.is("noeviction") && !hasSpareEntries()) {
       return State.FAILED;
     }
     long startNanos = clock.monotonicNanos();
     effects.alone(true);
     effects.lazyEviction(settings.lazyfreeLazyEviction.get());
     long otherBytes = memory.clientBytes() - messageBytes();
-    State state = freeUntil(memory.countedDataBytes() - excess, startNanos);
+    State state = freeUntil(memory.countedDataBytes() - entryBytes - excess, startNanos);
     effects.alone(false);
     long endNanos = clock.monotonicNanos();
     told(otherBytes, endNanos);
@@ -408,13 +433,18 @@ public final class Eviction {
   private State freeUntil(long dataBytes, long startNanos) {
     long mostNanos = pieceNanos(settings.maxMemoryEvictionTenacity.getInt());
     int evicted = 0;
-    while (memory.countedDataBytes() > dataBytes) {
+    boolean trims = effects.streams() != null;
+    while (memory.countedDataBytes() - entryBytes > dataBytes) {
       boolean look = keyspace.isReclaiming();
       if (look) {
         keyspace.reclaimStep(RECLAIM_UNITS);
+      } else if (trims) {
+        trims = effects.removeSpareEntries();
+        look = trims;
+        entryBytes = trims ? Math.min(entryBytes, effects.streams().storedBytes()) : entryBytes;
       } else {
         Evictor.Outcome outcome = evictOne();
-        effects.completeRemovals();
+        writeEntries();
         if (outcome == Evictor.Outcome.NOTHING_LEFT) {
           return State.FAILED;
         }
@@ -427,6 +457,14 @@ public final class Eviction {
       }
     }
     return timer == null ? State.KEPT : State.RUNNING;
+  }
+
+  private void writeEntries() {
+    if (effects.streams() != null) {
+      long before = memory.countedDataBytes();
+      effects.completeRemovals();
+      entryBytes = Math.max(0, entryBytes + memory.countedDataBytes() - before);
+    }
   }
 
   private Evictor.Outcome evictOne() {

@@ -15,8 +15,11 @@ import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.Numbers;
 import io.vigil.core.command.common.Invocation;
 import io.vigil.core.command.common.Services;
+import io.vigil.core.execution.EventStreams;
 import io.vigil.core.execution.Guards;
+import io.vigil.core.execution.NodeEffects;
 import io.vigil.core.keyspace.Keyspace;
+import io.vigil.core.keyspace.KeyspaceSettings;
 import io.vigil.core.memory.MemoryAccount;
 import io.vigil.core.memory.Pages;
 import io.vigil.core.propagation.Propagation;
@@ -24,6 +27,7 @@ import io.vigil.core.session.MemoryDemand;
 import io.vigil.core.session.Session;
 import io.vigil.core.session.Transaction;
 import io.vigil.core.spec.BundledModule;
+import io.vigil.core.spec.Command;
 import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
 import io.vigil.core.spec.Origin;
@@ -54,6 +58,8 @@ public final class MemoryAdmission {
   private final MemoryUse memory;
   private final Keyspace keyspace;
   private final MemoryAccount account;
+  private final KeyspaceSettings settings;
+  private final NodeEffects effects;
 
   /** What buffers may hold beside a small write that takes a new page; negative if none fits. */
   private long creditBytes = -1;
@@ -68,7 +74,10 @@ public final class MemoryAdmission {
       Propagation propagation,
       MemoryUse memory,
       Eviction eviction,
-      MemoryReclaim reclaim) {
+      MemoryReclaim reclaim,
+      NodeEffects effects) {
+    this.effects = effects;
+    this.settings = keyspace.settings();
     this.budget = services.sessions().budget();
     this.reclaim = reclaim;
     this.eviction = eviction;
@@ -93,7 +102,8 @@ public final class MemoryAdmission {
         || account.writeLimitBytes() != creditLimitBytes) {
       renewCredit();
     }
-    return budget.bufferBytes() + size * propagation.copies() <= creditBytes;
+    long entries = settings.hasEventStreams ? effects.streams().prices().roughly(size) : 0;
+    return budget.bufferBytes() + size * propagation.copies() + entries <= creditBytes;
   }
 
   private void renewCredit() {
@@ -147,6 +157,9 @@ public final class MemoryAdmission {
     if (size > MemoryBudget.SMALL_BYTES) {
       buffers += workingBytes(spec, in.arguments()) + budget.floorBytes();
     }
+    if (settings.hasEventStreams) {
+      buffers += entryBytes(in.command(), in.arguments(), session.database());
+    }
     if (buffers > 0) {
       buffers += budget.floorBytes() / 4; // A flood of writes must not overdraw the budget.
     }
@@ -166,6 +179,14 @@ public final class MemoryAdmission {
       memory.publishedToBus(MemoryBudget.arrayBytes(size + BUS_HEADER_BYTES));
     }
     return refusal;
+  }
+
+  /** What the entries of a command's events take, unless that is negligible. */
+  public long entryBytes(Command command, Arguments arguments, int database) {
+    EventStreams streams = effects.streams();
+    return streams == null || streams.prices().isNegligible(sizeOf(arguments))
+        ? 0
+        : streams.prices().of(command, arguments, database);
   }
 
   /** A usual figure. An index that needs more fails its queries until there is room. */
@@ -215,12 +236,18 @@ public final class MemoryAdmission {
     // Many commands may pad or replace one key, which then grows only once.
     Map<ByteString, Long> growth = new HashMap<>();
     int database = session.database();
+    EventStreams streams = effects.streams();
+    boolean makesEntries =
+        streams != null && !streams.prices().isNegligible(transaction.heapBytes());
     for (Transaction.Queued queued : transaction.commands()) {
       CommandSpec spec = queued.command().spec();
       long bytes = sizeOf(queued.arguments());
       database = selectedBy(queued, database);
       if (spec.has(DENYOOM)) {
         data += bytes + indexBytes(spec, bytes) + furtherGrowth(in, queued, database, growth);
+      }
+      if (makesEntries) {
+        buffers += streams.prices().of(queued.command(), queued.arguments(), database);
       }
       scripts |= spec.has(RUNS_SCRIPT);
       if ((spec.flags() & PROPAGATES) != 0 && propagation.copies() > 0) {

@@ -91,7 +91,7 @@ public final class MemoryReclaim implements MemorySupply {
 
   /** True if waiting can make room for data. */
   boolean canFreeData() {
-    return eviction.isEnabled() || snapshotHoldsFlushedData();
+    return eviction.canFree() || snapshotHoldsFlushedData();
   }
 
   private boolean snapshotHoldsFlushedData() {
@@ -105,7 +105,7 @@ public final class MemoryReclaim implements MemorySupply {
   @Override
   public boolean isFeasible(MemoryDemand demand) {
     long kept = memory.countedDataBytes();
-    if (eviction.isEnabled()) {
+    if (eviction.canFree()) {
       kept = Math.min(kept, protectedBytes(demand));
     } else if (exceedsDataLimit(demand.dataBytes()) && !snapshotHoldsFlushedData()) {
       return false;
@@ -169,8 +169,7 @@ public final class MemoryReclaim implements MemorySupply {
   }
 
   private Progress evictStep(MemoryDemand demand) {
-    boolean evicts =
-        eviction.isEnabled() && (demand.dataBytes() > 0 || eviction.evictsForBuffers());
+    boolean evicts = eviction.canFree() && (demand.dataBytes() > 0 || eviction.evictsForBuffers());
     long evictable = evicts ? memory.countedDataBytes() - protectedBytes(demand) : 0;
     if (bytesToEvict == 0 && evictable < shortfall(demand)) {
       return Progress.EXHAUSTED;

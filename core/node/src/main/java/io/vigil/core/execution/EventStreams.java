@@ -18,7 +18,9 @@ import io.vigil.core.session.Session;
 import io.vigil.core.session.Sessions;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiConsumer;
 
 /**
@@ -37,9 +39,6 @@ public final class EventStreams {
   private static final byte[] CLIENT = Latin1.bytes("client");
   private static final byte[] FIELD = Latin1.bytes("field");
 
-  /** The objects of an entry that waits. */
-  private static final int ENTRY_BYTES = 256;
-
   private static final long WARNING_INTERVAL_MS = 60_000;
 
   private final Services services;
@@ -49,6 +48,7 @@ public final class EventStreams {
   private final LoadState loading;
   private final EventStore store;
   private final MemoryBudget budget;
+  private final EntryPrices prices;
   private final Runnable writer = this::write;
   private final List<Entry> pending = new ArrayList<>();
 
@@ -60,10 +60,18 @@ public final class EventStreams {
   private BiConsumer<byte[], Boolean> onChange;
   private Runnable serveBlocked;
   private boolean isServeScheduled;
-  private long nextWarningMs = Long.MIN_VALUE;
+
+  /** By the problem that the warning names. */
+  private final Map<String, Long> nextWarningMs = new HashMap<>();
+
+  /** What is charged to the budget for {@link #pending}. */
+  private long pendingBytes;
+
+  /** The same for {@link #removed}, and for the entries of the fields that are about to expire. */
+  private long announcedBytes;
 
   /** A stream with its lines. */
-  private record Target(ByteString name, long maxLength, List<EventRules.Line> lines) {
+  record Target(ByteString name, long maxLength, List<EventRules.Line> lines) {
     /** A line that wants the event, if possible one with values; or null. */
     EventRules.Line lineFor(String event, byte[] key, int offset, int length) {
       EventRules.Line found = null;
@@ -79,7 +87,7 @@ public final class EventStreams {
     }
   }
 
-  private record Entry(Target target, byte[][] xadd, long bytes) {}
+  private record Entry(Target target, byte[][] xadd, long dataBytes, long bytes) {}
 
   /** An event on a key; {@code client} is null unless it is what a command has asked for. */
   private record Event(String name, int database, byte[] key, Session client) {}
@@ -97,6 +105,7 @@ public final class EventStreams {
     this.loading = loading;
     this.store = store;
     this.budget = services.sessions().budget();
+    this.prices = new EntryPrices(keyspace, propagation, budget);
   }
 
   /** Binds who hears that a stream has changed, and whether it grew, and who serves consumers. */
@@ -117,7 +126,12 @@ public final class EventStreams {
                         rules.maxLength(name),
                         rules.get().stream().filter(line -> line.stream().equals(name)).toList()))
             .toList();
+    prices.follow(targets);
     return rules.isSet();
+  }
+
+  public EntryPrices prices() {
+    return prices;
   }
 
   /** Why a client may not set the directive's new value, or null. Replicas and loads take any. */
@@ -161,29 +175,36 @@ public final class EventStreams {
     }
     byte[] key = database.key(record);
     if (isStream(database.index(), key, 0, key.length)) {
-      countUnread(key, store.unread(record));
+      countLost(key, store.unacknowledged(record));
       return;
     }
-    for (Target target : targets) {
-      EventRules.Line line = target.lineFor(event, key, 0, key.length);
-      if (line != null && line.values()) {
-        RemovedValue value =
-            fieldValue == null
-                ? RemovedValue.ofKey(database, record, budget)
-                : RemovedValue.ofField(fieldValue, budget);
-        budget.charge(value.heapBytes());
-        removed.add(value);
-        return;
-      }
+    boolean wantsValue = false;
+    long bytes = 0;
+    for (int i = 0; event != null && i < targets.size(); i++) {
+      EventRules.Line line = targets.get(i).lineFor(event, key, 0, key.length);
+      wantsValue |= line != null && line.values();
+      bytes += line == null || fieldValue == null ? 0 : prices.ofEntry(targets.get(i), key.length);
     }
+    if (wantsValue) {
+      // Values stop at half of the room, because the command's further entries need the rest.
+      long room = budget.availableBytes() - pendingBytes - announcedBytes;
+      RemovedValue value =
+          fieldValue == null
+              ? RemovedValue.ofKey(database, record, room)
+              : RemovedValue.ofField(fieldValue, room);
+      bytes += value.heapBytes();
+      removed.add(value);
+    }
+    announcedBytes += bytes;
+    budget.charge(bytes);
   }
 
   /** Database 0 is about to be emptied. */
   void flushing() {
     for (Target target : targets) {
       long record = home.peekStored(target.name.array(), 0, target.name.length());
-      if (record != 0 && makesEntries()) {
-        countUnread(target.name.array(), store.unread(record));
+      if (record != 0) {
+        countLost(target.name.array(), store.unacknowledged(record));
       }
     }
   }
@@ -202,6 +223,8 @@ public final class EventStreams {
       int length,
       boolean requested,
       List<byte[]> fields) {
+    budget.charge(-announcedBytes);
+    announcedBytes = 0;
     Event event = null;
     for (int i = 0; i < targets.size(); i++) {
       EventRules.Line line = targets.get(i).lineFor(name, key, offset, length);
@@ -218,17 +241,22 @@ public final class EventStreams {
               && removed.size() >= count
               && (fields != null || name.equals("del") || name.equals("expired"));
       for (int j = 0; j < count; j++) {
-        RemovedValue value = hasValues ? removed.get(removed.size() - count + j) : null;
+        RemovedValue none = line.values() && name.equals("del") ? RemovedValue.EMPTY : null;
+        RemovedValue value = hasValues ? removed.get(removed.size() - count + j) : none;
         note(targets.get(i), event, fields == null ? null : fields.get(j), value);
       }
     }
-    if (!removed.isEmpty()) {
-      removed.forEach(value -> budget.charge(-value.heapBytes()));
-      removed.clear();
-    }
+    removed.clear();
   }
 
   private void note(Target target, Event event, byte[] field, RemovedValue value) {
+    long nameBytes = event.key.length + (field == null ? 0L : field.length);
+    long valueBytes = value == null ? 0 : value.heapBytes();
+    long bytes = prices.ofEntry(target, nameBytes) + valueBytes;
+    if (pendingBytes + bytes > budget.floorBytes() && bytes > budget.freeBytes()) {
+      drop(target.name.array(), "the buffers are full"); // Neither admitted nor divisible.
+      return;
+    }
     add(XADD, target.name.array());
     words.add(null);
     add(EVENT, Latin1.bytes(event.name));
@@ -244,10 +272,9 @@ public final class EventStreams {
     if (value != null) {
       value.addTo(words);
     }
-    long bytes = ENTRY_BYTES + event.key.length + (field == null ? 0 : field.length);
-    bytes += value == null ? 0 : value.heapBytes();
-    pending.add(new Entry(target, words.toArray(new byte[0][]), bytes));
+    pending.add(new Entry(target, words.toArray(new byte[0][]), nameBytes + valueBytes, bytes));
     words.clear();
+    pendingBytes += bytes;
     budget.charge(bytes);
     propagation.beforeFlush(writer);
   }
@@ -259,6 +286,61 @@ public final class EventStreams {
 
   boolean hasPending() {
     return !pending.isEmpty();
+  }
+
+  /** Between commands a step stays small; a command may fill a third of the free buffers. */
+  boolean isStepFull(boolean alone) {
+    long room = budget.availableBytes() / 2;
+    return pendingBytes + announcedBytes >= (alone ? Math.min(room, budget.floorBytes() / 2) : room)
+        && propagation.isPrimary();
+  }
+
+  // ---- making room
+
+  /** The name of a stream that {@link EventStore#hasSpare}, or null. */
+  public byte[] streamWithSpare() {
+    for (int i = 0; i < targets.size() && propagation.isPrimary() && !loading.isActive(); i++) {
+      long record = recordOf(targets.get(i));
+      if (record != 0 && store.hasSpare(record)) {
+        return targets.get(i).name.array();
+      }
+    }
+    return null;
+  }
+
+  void removeSpare(byte[] name) {
+    store.removeSpare(home.lookupWrite(name, 0, name.length), name);
+    onChange.accept(name, false);
+  }
+
+  /** The memory that the entries of all streams take. */
+  public long storedBytes() {
+    long bytes = 0;
+    for (Target target : targets) {
+      long record = recordOf(target);
+      bytes += record == 0 ? 0 : store.bytes(record);
+    }
+    return bytes;
+  }
+
+  /** Memory is short: names a stream that holds over {@code bytes} and cannot give them up. */
+  public void warnOfBacklog(long bytes) {
+    for (Target target : targets) {
+      long record = recordOf(target);
+      if (record != 0
+          && store.bytes(record) > bytes
+          && !store.hasSpare(record)
+          && store.unacknowledged(record) > 0) {
+        warn(
+            target.name.array(),
+            "fills the memory with entries that a consumer group has not acknowledged, so keys may"
+                + " be evicted or writes refused");
+      }
+    }
+  }
+
+  private long recordOf(Target target) {
+    return home.peek(target.name.array(), 0, target.name.length());
   }
 
   // ---- writing
@@ -273,6 +355,7 @@ public final class EventStreams {
       write(entry);
     }
     pending.clear();
+    pendingBytes = 0;
     keyspace.setExpiryMode(mode);
     if (keyspace.blockedKeys().hasReady() && services.tracking().current() == null) {
       serveSoon();
@@ -283,21 +366,20 @@ public final class EventStreams {
     byte[] name = entry.target.name.array();
     long record = home.lookupWrite(name, 0, name.length);
     String obstacle = record == 0 ? null : store.obstacle(record);
-    if (obstacle == null && record != 0 && !keyspace.canTakeEvent(entry.bytes)) {
+    if (obstacle == null && record != 0 && !keyspace.canTakeEvent(entry.dataBytes)) {
       store.shrink(record, name);
       onChange.accept(name, false);
       record = home.peekStored(name, 0, name.length);
     }
-    if (obstacle == null && !keyspace.canTakeEvent(entry.bytes)) {
+    if (obstacle == null && !keyspace.canTakeEvent(entry.dataBytes)) {
       obstacle = "the heap is full";
     }
     if (obstacle != null) {
-      keyspace.stats().eventsDropped++;
-      warn(name, "can take no events: " + obstacle);
+      drop(name, obstacle);
       return;
     }
     record = store.append(record, entry.xadd);
-    countUnread(name, store.trim(record, name, entry.target.maxLength));
+    countLost(name, store.trim(record, name, entry.target.maxLength));
     keyspace.stats().eventsWritten++;
     onChange.accept(name, true);
   }
@@ -318,17 +400,22 @@ public final class EventStreams {
     }
   }
 
-  private void countUnread(byte[] stream, long entries) {
-    if (entries > 0) {
+  private void drop(byte[] stream, String obstacle) {
+    keyspace.stats().eventsDropped++;
+    warn(stream, "can take no events: " + obstacle);
+  }
+
+  void countLost(byte[] stream, long entries) {
+    if (entries > 0 && makesEntries()) {
       keyspace.stats().eventsRemovedUnread += entries;
-      warn(stream, "has lost entries that a consumer group had not read");
+      warn(stream, "has lost entries that a consumer group had not read or acknowledged");
     }
   }
 
   private void warn(byte[] stream, String problem) {
     long nowMs = services.clock().monotonicMs();
-    if (nowMs >= nextWarningMs) {
-      nextWarningMs = nowMs + WARNING_INTERVAL_MS;
+    if (nowMs >= nextWarningMs.getOrDefault(problem, Long.MIN_VALUE)) {
+      nextWarningMs.put(problem, nowMs + WARNING_INTERVAL_MS);
       String name = services.log().userData(Quote.of(stream));
       services.log().warning("The event stream " + name + " " + problem + ".");
     }

@@ -86,6 +86,23 @@ public final class NodeEffects implements EffectSink, Effects {
     streams = value;
   }
 
+  /** Null unless {@code vigil-event-stream} is set. */
+  public EventStreams streams() {
+    return streams;
+  }
+
+  /** Frees some entries of an event stream that nobody needs; false if there are none. */
+  public boolean removeSpareEntries() {
+    byte[] name = streams == null ? null : streams.streamWithSpare();
+    if (name != null) {
+      gate.beginRemoval(name, 0, name.length);
+      streams.removeSpare(name);
+      propagation.flushOutsideUnit();
+      gate.end();
+    }
+    return name != null;
+  }
+
   /** Sends out the removals that wait for their entries. Call where no record is in use. */
   public void completeRemovals() {
     if (hasOpenRemovals) {
@@ -111,6 +128,18 @@ public final class NodeEffects implements EffectSink, Effects {
     if (streams != null) {
       streams.removing(database, record, event, fieldValue);
     }
+  }
+
+  @Override
+  public void entriesLost(byte[] key, long entries) {
+    if (streams != null) {
+      streams.countLost(key, entries);
+    }
+  }
+
+  @Override
+  public boolean isStepFull() {
+    return streams != null && streams.isStepFull(alone);
   }
 
   @Override

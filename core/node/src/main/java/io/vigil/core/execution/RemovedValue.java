@@ -1,7 +1,6 @@
 package io.vigil.core.execution;
 
 import io.vigil.core.base.Latin1;
-import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.Expiry;
 import io.vigil.core.keyspace.Item;
@@ -19,17 +18,20 @@ import java.util.List;
 record RemovedValue(String type, byte[] value, String omitted) {
   static final int MAX_BYTES = 16 * 1024;
 
+  /** Of a key that goes because it has lost its last element. */
+  static final RemovedValue EMPTY = new RemovedValue(null, null, "empty");
+
   /** A value waits for the end of its command, and is then copied for replicas and files. */
   static final int COPIES = 4;
 
   /** The least that a field takes in JSON: four quotes, a colon and a comma. */
   private static final int FIELD_BYTES = 6;
 
-  static RemovedValue ofKey(Database database, long record, MemoryBudget budget) {
+  static RemovedValue ofKey(Database database, long record, long roomBytes) {
     ValueType type = database.type(record);
     String name = type.redisName();
     if (type == ValueType.STRING) {
-      String omitted = obstacle(database.strings().length(record), budget);
+      String omitted = obstacle(database.strings().length(record), roomBytes);
       return new RemovedValue(
           name, omitted == null ? database.strings().bytes(record) : null, omitted);
     }
@@ -41,20 +43,20 @@ record RemovedValue(String type, byte[] value, String omitted) {
       hash.forEachField(record, (field, value) -> least[0] += field.length() + value.length());
     }
     byte[] json = least[0] <= MAX_BYTES ? json(hash, record) : null;
-    String omitted = obstacle(json == null ? least[0] : json.length, budget);
+    String omitted = obstacle(json == null ? least[0] : json.length, roomBytes);
     return new RemovedValue(name, omitted == null ? json : null, omitted);
   }
 
-  static RemovedValue ofField(Item value, MemoryBudget budget) {
-    String omitted = obstacle(value.length(), budget);
+  static RemovedValue ofField(Item value, long roomBytes) {
+    String omitted = obstacle(value.length(), roomBytes);
     return new RemovedValue(null, omitted == null ? value.bytes() : null, omitted);
   }
 
-  private static String obstacle(long bytes, MemoryBudget budget) {
+  private static String obstacle(long bytes, long roomBytes) {
     if (bytes > MAX_BYTES) {
       return "too-large";
     }
-    return COPIES * bytes > budget.availableBytes() ? "no-memory" : null;
+    return COPIES * bytes > roomBytes ? "no-memory" : null;
   }
 
   private static byte[] json(Expiry.Fields hash, long record) {

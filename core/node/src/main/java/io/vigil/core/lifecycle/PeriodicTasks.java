@@ -94,6 +94,7 @@ public record PeriodicTasks(
     stats.sample(services.clock().monotonicMs());
     memory.sample();
     eviction.leaveRoomForState();
+    eviction.reviewEventStreams();
   }
 
   private void expireLocal() {

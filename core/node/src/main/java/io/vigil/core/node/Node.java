@@ -424,7 +424,8 @@ public final class Node {
   private void bindMemory() {
     reclaim = new MemoryReclaim(services, keyspace, memory, eviction, primary(), aof, persistence);
     conditions.bind(
-        this, new MemoryAdmission(services, keyspace, propagation, memory, eviction, reclaim));
+        this,
+        new MemoryAdmission(services, keyspace, propagation, memory, eviction, reclaim, effects));
     sessions.backpressure().supply(reclaim);
     primary().budget(sessions.budget());
     propagation.budget(sessions.budget());

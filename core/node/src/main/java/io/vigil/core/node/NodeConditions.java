@@ -14,6 +14,7 @@ import io.vigil.core.script.ScriptSlots;
 import io.vigil.core.session.Exclusive;
 import io.vigil.core.session.Session;
 import io.vigil.core.shards.guard.SlotGuard;
+import io.vigil.core.spec.Command;
 import io.vigil.core.spec.Obstacle;
 import io.vigil.core.spec.Refusal;
 
@@ -99,12 +100,17 @@ final class NodeConditions implements Conditions {
 
   @Override
   public boolean isOutOfMemory() {
-    return !eviction.isEnabled() && eviction.lacksMemory();
+    return !eviction.canFree() && eviction.lacksMemory();
   }
 
   @Override
   public boolean lackedMemory() {
     return lackedMemory;
+  }
+
+  @Override
+  public long entryBytes(Command command, Arguments arguments, int database) {
+    return admission.entryBytes(command, arguments, database);
   }
 
   @Override

@@ -9,6 +9,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code vigil-event-stream} on one node. */
@@ -151,8 +152,8 @@ class EventStreamsTest {
             "event del key long type string omitted too-large",
             "event del key wide type hash omitted too-large",
             "event del key list type list omitted type",
-            "event del key last",
-            "event del key last",
+            "event del key last omitted empty",
+            "event del key last omitted empty",
             "event expired key h type hash value {\"a\\\"\":\"1\",\"b\":\"x\\u000a\\\\\u00ff\"}");
     assertThat(tester.node().sessions().budget().chargedBytes()).isLessThan(1 << 20);
     shadow.verify();
@@ -173,7 +174,7 @@ class EventStreamsTest {
             IntStream.range(0, fields)
                 .mapToObj(i -> "event hexpired key h db 0 field f" + i + " value v" + i)
                 .toList());
-    assertThat(entries("s")).hasSize(fields + 1).endsWith("event del key h db 0");
+    assertThat(entries("s")).hasSize(fields + 1).endsWith("event del key h db 0 omitted empty");
     shadow.verify();
   }
 
@@ -189,21 +190,73 @@ class EventStreamsTest {
   }
 
   @Test
-  void theStreamIsBoundedAndCountsWhatNoGroupHasRead() {
+  void theStreamIsBoundedAndCountsWhatAGroupHasNotAcknowledged() {
     start("s set * maxlen 5");
     run("XGROUP CREATE s g 0 MKSTREAM; MSET a 1 b 1 c 1; XREADGROUP GROUP g c COUNT 2 STREAMS s >");
-    run("MSET d 1 e 1 f 1 g 1");
+    run("XACK s g " + firstId() + "; MSET d 1 e 1 f 1");
     assertThat(counter("vigil_events_removed_unread")).isZero();
+    run("SET g 1");
+    assertThat(counter("vigil_events_removed_unread")).as("delivered only").isOne();
     run("MSET h 1 i 1");
     assertThat(eventsAndKeys()).containsExactly("set e", "set f", "set g", "set h", "set i");
-    assertThat(counter("vigil_events_removed_unread")).isEqualTo(2);
+    assertThat(counter("vigil_events_removed_unread")).isEqualTo(3);
     assertThat(tester.world().logged()).filteredOn(line -> line.contains("not read")).hasSize(1);
     shadow.verify();
     run("FLUSHALL");
     assertThat(run("DBSIZE")).isEqualTo(":0");
-    assertThat(counter("vigil_events_removed_unread")).isEqualTo(7);
-    run("XGROUP CREATE s g 0 MKSTREAM; SET a 1; DEL s");
     assertThat(counter("vigil_events_removed_unread")).isEqualTo(8);
+    run("XGROUP CREATE s g 0 MKSTREAM; SET a 1; DEL s");
+    assertThat(counter("vigil_events_removed_unread")).isEqualTo(9);
+  }
+
+  private String firstId() {
+    return tester.run("XRANGE", "s", "-", "+").elements().get(0).elements().get(0).asText();
+  }
+
+  /** Of four entries, the first is acknowledged and the second pending. */
+  @ParameterizedTest
+  @CsvSource({
+    "XTRIM s MAXLEN 3, 0",
+    "XTRIM s MAXLEN 1, 2",
+    "XTRIM s MAXLEN ~ 0, 3",
+    "XTRIM s MINID 3, 1",
+    "XTRIM s MAXLEN 0 DELREF, 3",
+    "XTRIM s MAXLEN 0 ACKED, 0",
+    "XADD s MAXLEN 2 * a b, 2",
+    "XDEL s 1 2 3 3 9, 2",
+    "XDELEX s DELREF IDS 2 1 2, 1",
+    "XDELEX s ACKED IDS 2 2 3, 0",
+    "XACKDEL s g IDS 1 2, 0",
+    "SET s x, 3",
+    "MSET s x, 3",
+    "SADD set a; SUNIONSTORE s set, 3",
+    "RPUSH list 1; SORT list STORE s, 3",
+    "ZADD z 1 a; ZRANGESTORE s z 0 1, 3",
+    "DEL s, 3",
+    "COPY s t; XTRIM t MAXLEN 0; SET t x, 0"
+  })
+  void whatClientsRemoveIsCounted(String command, int lost) {
+    start("s expired *");
+    run("XADD s 1 a b; XADD s 2 a b; XADD s 3 a b; XADD s 4 a b; XGROUP CREATE s g 0");
+    run("XREADGROUP GROUP g c COUNT 2 STREAMS s >; XACK s g 1");
+    assertThat(run(command)).doesNotStartWith("-");
+    assertThat(counter("vigil_events_removed_unread")).isEqualTo(lost);
+    shadow.verify();
+  }
+
+  @Test
+  void sharedLinesStopANodeThatGetsShards() {
+    String group = "vigil-group 127.0.0.1:6379\n";
+    String shards = group + "vigil-shards 127.0.0.1:6379";
+    tester = new CommandTester("appendonly no\nvigil-shared-state yes");
+    tester.run("CONFIG", "SET", "vigil-event-stream", "s del *");
+    run("SAVE");
+    ManualEnv refused = new CommandTester(shards, tester.disk().copy()).world();
+    assertThat(refused.exitStatus()).isOne();
+    assertThat(refused.logged()).anyMatch(line -> line.contains("without vigil-shards"));
+    tester.run("CONFIG", "SET", "vigil-event-stream", "");
+    run("SAVE");
+    assertThat(new CommandTester(shards, tester.disk().copy()).world().exitStatus()).isNegative();
   }
 
   @Test
@@ -331,7 +384,7 @@ class EventStreamsTest {
         .containsExactlyInAnyOrder(
             "event expired key job db 0 type string value payload",
             "event hexpired key h db 0 field f value v",
-            "event del key h db 0");
+            "event del key h db 0 omitted empty");
     assertThat(entries("t")).hasSize(3);
   }
 

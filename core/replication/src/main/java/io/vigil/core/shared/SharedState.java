@@ -10,6 +10,8 @@ import io.vigil.core.config.ConfigError;
 import io.vigil.core.config.ConfigFile;
 import io.vigil.core.config.ConfigRegistry;
 import io.vigil.core.config.ConfigRewriter;
+import io.vigil.core.config.EventRules;
+import io.vigil.core.config.Settings;
 import io.vigil.core.link.NodeProof;
 import io.vigil.core.persist.aof.AppendOnlyFile;
 import io.vigil.core.persist.store.LibraryStore;
@@ -143,6 +145,7 @@ public final class SharedState implements SharedStore {
             edits.keepPasswordAgainst(entries.get(LiveState.DEFAULT_USER));
           }
           match();
+          refuseEventsWithShards(config.settings());
           if (auth == null && !data.loading.isPastStart()) {
             services.env().timers().schedule(0, this::review); // A lone server is its own majority.
           }
@@ -439,6 +442,21 @@ public final class SharedState implements SharedStore {
 
   long offset() {
     return data.stream.offset();
+  }
+
+  /** Stops as a line in its file would, because as a primary it would make no entries. */
+  private void refuseEventsWithShards(Settings settings) {
+    String lines = entries.get(Kind.SETTING.entry(EventRules.NAME));
+    if (settings.vigilShards.isSet() && lines != null && !lines.isEmpty()) {
+      services
+          .log()
+          .warning(
+              EventRules.NOT_WITH_SLOTS
+                  + " It is set for this group. Start this node without vigil-shards, and remove"
+                  + " the lines with CONFIG SET vigil-event-stream \"\" before you add shards."
+                  + " Exiting.");
+      services.env().host().exit(1);
+    }
   }
 
   // ---- from the primary or a file

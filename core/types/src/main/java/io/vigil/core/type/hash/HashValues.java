@@ -21,6 +21,7 @@ import io.vigil.core.structure.Listpack;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 
 /**
  * Hashes of one database.
@@ -456,7 +457,7 @@ public final class HashValues extends CollectionValues implements Expiry.Fields 
             .distinct()
             .map(ByteString::array)
             .toList();
-    return expired.isEmpty() ? record : removeExpired(record, expired);
+    return expired.isEmpty() ? record : removeExpired(record, expired, false);
   }
 
   /** True if the field has expired but is still stored. */
@@ -464,11 +465,25 @@ public final class HashValues extends CollectionValues implements Expiry.Fields 
     return mayHaveDeadlines(record) && isDue(storedDeadlineMs(record, field, 0, field.length));
   }
 
+  /** Announces a field's expiry, unless it is not the first and {@code mayStop} lets it wait. */
+  private boolean expires(long record, Supplier<Item> value, List<byte[]> before, boolean mayStop) {
+    if (mayStop && !before.isEmpty() && database.expiry().isStepFull()) {
+      return false;
+    }
+    database.expiry().fieldExpires(record, value);
+    return true;
+  }
+
   /** Removes fields of a record whose time has come. Returns where it is now. */
-  private long removeExpired(long record, List<byte[]> fields) {
+  private long removeExpired(long record, List<byte[]> due, boolean mayStop) {
     // Those who find the hash for reading remove due fields too.
     database.contents().sizes.lend(record);
-    fields.forEach(field -> database.expiry().fieldExpires(record, () -> stored(record, field)));
+    List<byte[]> fields = new ArrayList<>();
+    for (byte[] field : due) {
+      if (expires(record, () -> stored(record, field), fields, mayStop)) {
+        fields.add(field);
+      }
+    }
     boolean all = fields.size() == count(record);
     long current = at(record);
     for (int i = 0; i < fields.size() && !all; i++) {
@@ -491,7 +506,7 @@ public final class HashValues extends CollectionValues implements Expiry.Fields 
         && records().hasFieldDeadlines(current)
         && earliestDeadlineMs(current) < keyspace.wallMs()) {
       byte[] key = records().key(current);
-      removeDue(current);
+      removeDue(current, false);
       current = database.peekStored(key, 0, key.length);
     }
     return current;
@@ -499,6 +514,10 @@ public final class HashValues extends CollectionValues implements Expiry.Fields 
 
   @Override
   public long removeDue(long record) {
+    return removeDue(record, true);
+  }
+
+  private long removeDue(long record, boolean mayStop) {
     long nowMs = database.keyspace().wallMs();
     List<byte[]> due = new ArrayList<>();
     if (isBig(record)) {
@@ -507,10 +526,9 @@ public final class HashValues extends CollectionValues implements Expiry.Fields 
       long work =
           table.removeDue(
               nowMs,
-              element -> {
-                due.add(records().key(element));
-                database.expiry().fieldExpires(record, () -> table.value(element, new Item()));
-              });
+              element ->
+                  expires(record, () -> table.value(element, new Item()), due, mayStop)
+                      && due.add(records().key(element)));
       boolean all = table.count() == 0;
       database.expiry().fieldsExpired(record, due, all);
       if (!all) {
@@ -526,7 +544,7 @@ public final class HashValues extends CollectionValues implements Expiry.Fields 
           }
         });
     long work = count(record);
-    removeExpired(record, due);
+    removeExpired(record, due, mayStop);
     return work;
   }
 

@@ -125,7 +125,7 @@ final class ClaimCommands {
     StreamGroup group = to.group;
     long minIdleMs = Math.max(0, call.integer(4, invalid("min-idle-time", "XCLAIM")));
     ClaimOptions options = new ClaimOptions(call);
-    Deliveries.requireRoom(call, options.ids.size());
+    Deliveries.requireRoom(call, 1, 1, options.ids.size());
     boolean propagatesPlace = options.lastId.compareTo(group.lastId()) > 0;
     if (propagatesPlace && call.isReplayed() && options.ids.equals(List.of(options.lastId))) {
       // A replicated XREADGROUP. Older primaries and AOFs do not send the read count after it.
@@ -248,7 +248,7 @@ final class ClaimCommands {
       throw new CommandError(
           "ERR Insufficient memory, failed allocating transient memory, COUNT too high.");
     }
-    Deliveries.requireRoom(call, Math.min(count, to.group.pendingCount()));
+    Deliveries.requireRoom(call, 1, 1, Math.min(count, to.group.pendingCount()));
     claimIdle(call, to, minIdleMs, from, count, justIds);
     call.preventPropagation();
   }

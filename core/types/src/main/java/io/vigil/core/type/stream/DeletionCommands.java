@@ -185,6 +185,9 @@ final class DeletionCommands {
     }
 
     int remove(StreamId id) {
+      if (references != References.ACKED) {
+        EventEntries.deleting(call, stream, id);
+      }
       if (references == References.DELREF) {
         stream.groups().forEach(group -> acknowledge(group, id));
       }

@@ -81,9 +81,16 @@ final class Deliveries {
   }
 
   /** Refuses a command that may make so many entries pending where there is no room for them. */
-  static void requireRoom(DataInvocation call, long entries) {
-    long entryBytes = ENTRY_BYTES + (call.keepsEffects() ? EFFECT_BYTES : 0);
-    call.requireRoom(CHUNK_BYTES + call.arguments().totalBytes() + entries * entryBytes);
+  static void requireRoom(DataInvocation call, int firstKey, int keys, long entries) {
+    long bytes = CHUNK_BYTES + call.arguments().totalBytes() + entries * ENTRY_BYTES;
+    boolean takesEvents = false;
+    for (int i = 0; i < keys; i++) {
+      takesEvents |= EventEntries.isNamed(call, firstKey + i);
+    }
+    // Events are written into a heap that refuses writes, and only their consumers can free it.
+    if (!takesEvents || !call.keyspace().canTakeDelivery(bytes)) {
+      call.requireRoom(bytes + (call.keepsEffects() ? entries * EFFECT_BYTES : 0));
+    }
     call.requireBuffer(call.keepsEffects() ? entries * EFFECT_BYTES : 0);
   }
 

@@ -167,7 +167,7 @@ final class PendingCommands {
     }
     Release release = Release.of(call);
     List<StreamId> ids = release.idsOf(call);
-    Deliveries.requireRoom(call, ids.size());
+    Deliveries.requireRoom(call, 1, 1, ids.size());
     Deliveries from = new Deliveries(call, 1, stream, group);
     int released = 0;
     for (StreamId id : ids) {

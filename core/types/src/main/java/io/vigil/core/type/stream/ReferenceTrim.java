@@ -123,6 +123,7 @@ final class ReferenceTrim {
     if (isOver) {
       return false;
     }
+    EventEntries.removing(call, stream, id);
     for (StreamGroup group : stream.groups()) {
       if (group.isPending(id)) {
         keep(pending.computeIfAbsent(group, unused -> new ArrayList<>()), id);

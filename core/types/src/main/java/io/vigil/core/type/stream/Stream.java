@@ -614,6 +614,16 @@ public final class Stream extends Structure {
     return removed;
   }
 
+  /** True if a trim would remove the first node whole. */
+  boolean losesNode(Trim trim) {
+    long place = nodes.first();
+    if (place == IdRow.NONE) {
+      return false;
+    }
+    lookAtHead(nodes.block(place));
+    return goesWhole(trim, place, StreamNode.live(array, start));
+  }
+
   private boolean isReached(Trim trim) {
     return trim instanceof Trim.ToLength to && Long.compareUnsigned(length, to.entries) <= 0;
   }

@@ -271,6 +271,7 @@ final class StreamCommands {
     }
     int deleted = 0;
     for (StreamId id : Streams.ids(call, 2)) {
+      EventEntries.deleting(call, stream, id);
       deleted += stream.delete(id) ? 1 : 0;
     }
     if (deleted > 0) {

@@ -414,7 +414,7 @@ final class StreamReadCommands {
     }
     Places places = Places.of(call, query);
     if (query.grouped()) {
-      Deliveries.requireRoom(call, places.mostPending());
+      Deliveries.requireRoom(call, query.firstKey, query.keys, places.mostPending());
       Deliveries.requireRereadRoom(call, places.mostReread());
     }
     ReplyWriter.Deferred answer = null;
@@ -527,7 +527,7 @@ final class StreamReadCommands {
       return;
     }
     if (group != null) {
-      Deliveries.requireRoom(call, query.mostPending(stream, group, limits));
+      Deliveries.requireRoom(call, keyIndex, 1, query.mostPending(stream, group, limits));
     }
     ReadLimits.Left left = new ReadLimits.Left(limits, call.reply());
     ReplyWriter.Deferred answer = call.reply().deferred();

@@ -15,6 +15,7 @@ import io.vigil.core.spec.CommandError;
 import io.vigil.core.type.stream.Stream.Trim;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * What XADD and XTRIM are told of trimming, and of XADD where it is told which ID.
@@ -228,13 +229,24 @@ record TrimOptions(
   long apply(DataInvocation call, long record, StreamId lastId) {
     StreamValues streams = Streams.values(call);
     if (references == null || references == References.KEEPREF) {
-      return streams.trim(record, trim, approximate, limit);
+      return EventEntries.isNamed(call, 1) && !streams.get(record).groups().isEmpty()
+          ? trimEvents(call, streams.change(record))
+          : streams.trim(record, trim, approximate, limit);
     }
     // Redis removes one by one where it looks at references, and so trims exactly.
     if (streams.get(record).groups().isEmpty()) {
       return streams.trim(record, trim, false, limit);
     }
     return new ReferenceTrim(call, streams.change(record), this, lastId).run();
+  }
+
+  private long trimEvents(DataInvocation call, Stream stream) {
+    Predicate<StreamId> counted =
+        id -> {
+          EventEntries.removing(call, stream, id);
+          return true;
+        };
+    return stream.trim(trim, approximate, limit, counted, () -> false);
   }
 
   /**

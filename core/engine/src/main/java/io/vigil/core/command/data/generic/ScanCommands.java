@@ -129,7 +129,10 @@ public final class ScanCommands {
         && left > 0
         && room > 0
         && (!sharded || database.slotKeys().isServedAt(next)));
-    keys.removeIf(key -> !options.filter.wants(database, key));
+    keys.removeIf(
+        key ->
+            (database.expiry().hidesRest() && database.peek(key, 0, key.length) == 0)
+                || !options.filter.wants(database, key));
     call.reply().array(2);
     if (sharded) {
       call.reply().bulk(Long.toString(next));
