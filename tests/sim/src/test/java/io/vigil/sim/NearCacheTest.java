@@ -50,6 +50,7 @@ class NearCacheTest implements GroupFixture {
   }
 
   private long msUntilReply(RawClient client) {
+    client.read(0); // The network may have delivered the previous reply in parts.
     long waitedMs = 1;
     while (client.read(1).isEmpty()) {
       assertThat(++waitedMs).isLessThan(5_000);

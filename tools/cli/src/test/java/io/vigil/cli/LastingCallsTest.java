@@ -40,7 +40,9 @@ class LastingCallsTest {
       assertThat(result.out())
           .isEqualTo(clear + "Reconnecting... 1\r" + clear + clear + "Reconnecting... 2\r" + clear);
       assertThat(result.code()).isEqualTo("PONG".length());
-      assertThat(server.commands()).containsExactly("PING", "PING", "PING");
+      // A close before the first reply is followed by a probe, which rules out TLS as its cause.
+      assertThat(server.commands())
+          .containsExactly("PING", "vigil why", "PING", "vigil why", "PING");
       assertThat(timing.pauses()).containsExactly(1000L, 1000L);
     }
   }
