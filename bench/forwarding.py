@@ -65,16 +65,16 @@ def start_front(cleanup: ExitStack, port: int, *command: str) -> int:
     return process.pid
 
 
-def start_proxy(cleanup: ExitStack, nodes: list[Server]) -> int:
+def start_proxy(cleanup: ExitStack, nodes: list[Server], port: int = PROXY_PORT) -> int:
     group = [f"127.0.0.1:{node.port}" for node in nodes]
-    return start_front(cleanup, PROXY_PORT, str(ROOT / "vigil"), "proxy", "--port", str(PROXY_PORT), "--group", *group)
+    return start_front(cleanup, port, str(ROOT / "vigil"), "proxy", "--port", str(port), "--group", *group)
 
 
-def start_haproxy(cleanup: ExitStack, primary: int) -> None:
+def start_haproxy(cleanup: ExitStack, primary: int) -> int:
     file = Path(cleanup.enter_context(tempfile.TemporaryDirectory())) / "haproxy.cfg"
     lines = ["listen vigil", f"bind 127.0.0.1:{HAPROXY_PORT}", "timeout connect 5s", "timeout client 1h", "timeout server 1h"]
     file.write_text("\n".join([*lines, f"server primary 127.0.0.1:{primary}", ""]))
-    start_front(cleanup, HAPROXY_PORT, shutil.which("haproxy") or "/usr/sbin/haproxy", "-db", "-f", str(file))
+    return start_front(cleanup, HAPROXY_PORT, shutil.which("haproxy") or "/usr/sbin/haproxy", "-db", "-f", str(file))
 
 
 def throughput(seconds: float, command: str, pipeline: int, ports: tuple[int, int]) -> list[float]:
