@@ -172,6 +172,16 @@ public final class SystemDisk implements Disk, Closeable {
   }
 
   @Override
+  public void extendPrivate(String path, long presentBytes, FileContent addition, FileContent whole)
+      throws IOException {
+    if (keeper.isUntouched(path)) {
+      change(path, whole, () -> Disk.super.extendPrivate(path, presentBytes, addition, whole));
+    } else {
+      replacePrivate(path, path + ".tmp", whole);
+    }
+  }
+
+  @Override
   public String readText(String path) throws IOException {
     return keeper.read(path);
   }

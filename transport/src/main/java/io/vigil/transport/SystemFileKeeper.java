@@ -101,6 +101,17 @@ final class SystemFileKeeper implements FileKeeper {
     }
   }
 
+  /** False if another program may have changed the file since this node wrote it. */
+  boolean isUntouched(String name) {
+    Kept file = files.get(disk.path(name));
+    if (file == null) {
+      return false;
+    }
+    synchronized (file) {
+      return disk.status(name).equals(file.status);
+    }
+  }
+
   /** Only the first read counts, since a later one could adopt a foreign change. */
   String read(String name) throws IOException {
     if (files.containsKey(disk.path(name))) {

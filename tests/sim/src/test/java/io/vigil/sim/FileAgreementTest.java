@@ -324,6 +324,20 @@ class FileAgreementTest {
 
   @ParameterizedTest
   @CsvSource({"true", "false"})
+  void aclLoadThatDeletesItsCallerRepliesAndThenCloses(boolean onPrimary) {
+    SimMachine loader = node(startClosed(), onPrimary);
+    writeAclFile(loader, CLOSED.lines().findFirst().orElseThrow());
+    SimClient client = loader.connect();
+    client.call("AUTH", "admin", "first-word");
+
+    assertThat(client.call("ACL", "LOAD")).isEqualTo("OK");
+    scenario.run(500);
+    assertThat(client.isClosed()).isTrue();
+    assertPasswords("admin");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true", "false"})
   void aRefusedAclLoadChangesNothing(boolean onPrimary) {
     SimMachine loader = node(startClosed(), onPrimary);
     writeAclFile(loader, PROBE.replace("default on", "default off"));
@@ -443,6 +457,24 @@ class FileAgreementTest {
     last.require("ACL", "LOAD");
     scenario.run(1_000);
     assertThat(nodes).allMatch(each -> each.call("ACL", "USERS").equals("[app, default]"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0,true", "0,false", "1,true", "1,false"})
+  void aclLoadWithShardsRepliesToTheUserThatItDeletes(int shard, boolean onPrimary) {
+    ShardedGroups groups = ShardedGroups.start(scenario, 2, "# users");
+    nodes = groups.nodes();
+    nodes.forEach(node -> node.config(node.config().replace("# users", "aclfile users.acl")));
+    rollOutAclFile(Way.EDIT, APP);
+    SimMachine loader =
+        groups.shard(shard).stream().filter(node -> node.isPrimary() == onPrimary).findAny().get();
+    writeAclFile(loader, "");
+    SimClient client = loader.connect();
+    client.call("AUTH", "app", "first-word");
+
+    assertThat(client.call("ACL", "LOAD")).isEqualTo("OK");
+    scenario.run(500);
+    assertThat(client.isClosed()).isTrue();
   }
 
   private static void writeAclFile(SimMachine node, String text) {

@@ -84,6 +84,26 @@ public interface Disk {
     renameOver(path, temporary, content);
   }
 
+  /**
+   * Durably appends to a file of {@link #replacePrivate}. A crash may leave a part of the addition.
+   *
+   * @param presentBytes the file's length as this node has written it
+   * @param whole includes the addition, and replaces a file that is gone or has been changed
+   */
+  default void extendPrivate(
+      String path, long presentBytes, FileContent addition, FileContent whole) throws IOException {
+    if (exists(path)) {
+      try (DiskFile file = append(path)) {
+        if (file.size() == presentBytes) {
+          addition.writeTo(piece -> file.write(piece, 0, piece.length));
+          file.sync();
+          return;
+        }
+      }
+    }
+    replacePrivate(path, path + ".tmp", whole);
+  }
+
   /** Reads a file that {@link #replace} may have written, one character per byte. */
   default String readText(String path) throws IOException {
     ByteArrayOutputStream text = new ByteArrayOutputStream();

@@ -8,8 +8,10 @@ import io.vigil.core.session.Sessions;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -18,6 +20,9 @@ import java.util.TreeMap;
  */
 final class Users {
   static final String DEFAULT = "default";
+
+  private static final String DELETED = "user deleted";
+  private static final String DENIED = "channels denied";
 
   private final Map<ByteString, User> byName = new TreeMap<>();
   private final Sessions sessions;
@@ -102,24 +107,41 @@ final class Users {
     closeClients(removed, self);
   }
 
-  /** {@code self} is answered before it is closed. */
+  /** {@code self} is answered before it is closed, and so is an ACL LOAD that waits. */
   void closeClients(List<User> users, Session self) {
-    sessions.revokeLogins(name -> users.stream().anyMatch(user -> user.name().equals(name)));
+    Map<String, User> closed = new LinkedHashMap<>();
+    users.forEach(user -> closed.put(user.name(), user));
+    sessions.revokeLogins(closed::containsKey);
+    List<Session> clients = new ArrayList<>();
     sessions.forEach(
         session -> {
-          if (users.contains(session.identity()) && !session.origin().mustObey()) {
-            session.disown();
-            end(session, self, "user deleted");
+          if (closed.get(session.identity().name()) == session.identity()
+              && !session.origin().mustObey()) {
+            clients.add(session);
           }
         });
+    Set<Session> answeredFirst = new LinkedHashSet<>();
+    for (Session session : clients) {
+      if (closesAfterReply(session, self, DELETED)) {
+        answeredFirst.add(session);
+        answeredFirst.add(session.client()); // The router closes a client with its lane.
+      }
+    }
+    for (Session session : clients) {
+      session.disown();
+      if (!answeredFirst.contains(session)) {
+        session.close(DELETED);
+      }
+    }
   }
 
-  private static void end(Session session, Session self, String reason) {
+  /** Arranges that if the session's own command is the cause; false if it is not. */
+  private static boolean closesAfterReply(Session session, Session self, String reason) {
     if (session == self) {
       session.input().closeAfterCommand(reason);
-    } else {
-      session.close(reason);
+      return true;
     }
+    return session.waiter() != null && session.waiter().postponesDismissal(reason);
   }
 
   /**
@@ -141,8 +163,9 @@ final class Users {
         session -> {
           if (session.identity() == user
               && session.type() == ClientType.PUBSUB
-              && !mayListen(session, allowed)) {
-            end(session, self, "channels denied");
+              && !mayListen(session, allowed)
+              && !closesAfterReply(session, self, DENIED)) {
+            session.close(DENIED);
           }
         });
   }

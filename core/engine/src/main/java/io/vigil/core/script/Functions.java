@@ -11,6 +11,7 @@ import io.vigil.lua.LuaTable;
 import io.vigil.lua.value.LuaError;
 import io.vigil.lua.value.LuaString;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 
 /**
@@ -99,6 +100,25 @@ public final class Functions {
   /** Other libraries take the place of all. */
   public void replaceAll(LibrarySet libraries) {
     current = libraries;
+  }
+
+  /**
+   * Removes some of the current libraries, and loads others that have none of the remaining names.
+   *
+   * @return the names of the removed ones
+   * @throws CommandError when one cannot be loaded; nothing has changed then
+   */
+  public List<String> change(List<byte[]> removed, List<byte[]> added) {
+    List<String> names = removed.stream().map(source -> LibraryHead.of(source).name()).toList();
+    LibrarySet loaded = new LibrarySet();
+    for (byte[] source : added) {
+      String name = load(loaded, source, false, false);
+      if (current.library(name) != null && !names.contains(name)) {
+        throw new CommandError("ERR Library '" + name + "' already exists");
+      }
+    }
+    current.exchange(names.stream().map(current::library).toList(), loaded);
+    return names;
   }
 
   /** An empty set, to be filled beside the current one. */

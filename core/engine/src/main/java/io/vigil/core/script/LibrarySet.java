@@ -1,5 +1,6 @@
 package io.vigil.core.script;
 
+import io.vigil.core.base.SnapshotMap;
 import io.vigil.core.spec.CommandError;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -12,6 +13,7 @@ import java.util.Map;
 public final class LibrarySet {
   private final Map<String, Library> libraries = new LinkedHashMap<>();
   private final Map<String, Library.Function> functions = new LinkedHashMap<>();
+  private SnapshotMap<byte[]> sourcesByName = SnapshotMap.empty();
   private long bytes;
 
   LibrarySet() {}
@@ -35,6 +37,11 @@ public final class LibrarySet {
     return sources;
   }
 
+  /** The same by the libraries' names, without a copy. */
+  public SnapshotMap<byte[]> sourcesByName() {
+    return sourcesByName;
+  }
+
   int libraryCount() {
     return libraries.size();
   }
@@ -55,12 +62,14 @@ public final class LibrarySet {
 
   void remove(Library library) {
     libraries.remove(library.name());
+    sourcesByName = sourcesByName.with(library.name(), null);
     library.functions().keySet().forEach(name -> functions.remove(lower(name)));
     bytes -= library.source().length + library.name().length();
   }
 
   private void put(Library library) {
     libraries.put(library.name(), library);
+    sourcesByName = sourcesByName.with(library.name(), library.source());
     library.functions().forEach((name, function) -> functions.put(lower(name), function));
     bytes += library.source().length + library.name().length();
   }
@@ -84,6 +93,11 @@ public final class LibrarySet {
         replaced.add(old);
       }
     }
+    exchange(replaced, other);
+  }
+
+  /** Adds all of another set in place of these libraries; nothing changes on an error. */
+  void exchange(List<Library> replaced, LibrarySet other) {
     replaced.forEach(this::remove);
     for (Library.Function function : other.functions.values()) {
       if (functions.containsKey(lower(function.name()))) {

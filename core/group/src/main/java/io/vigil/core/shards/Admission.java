@@ -2,6 +2,7 @@ package io.vigil.core.shards;
 
 import io.vigil.core.base.Address;
 import io.vigil.core.base.KeySlot;
+import io.vigil.core.base.SnapshotMap;
 import io.vigil.core.resp.Phrase;
 import io.vigil.core.router.Shard;
 import io.vigil.core.router.ShardMap;
@@ -14,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
@@ -33,7 +33,7 @@ final class Admission {
 
   /** A group that asks to be polled; {@code map} and {@code state} are its copies, or null. */
   record Caller(
-      Shard shard, long database, boolean isEmpty, ShardMap map, SortedMap<String, String> state) {}
+      Shard shard, long database, boolean isEmpty, ShardMap map, SnapshotMap<String> state) {}
 
   record Refused(Caller caller, String reason, long atMs) {}
 

@@ -153,7 +153,7 @@ final class Coordinator {
 
   /** Replies once all shards have the shared state as it is now. */
   void awaitCopies(Deferred reply) {
-    waiting.add(new Waiting(reply, node.serial(), node.nowMs() + COPY_TIMEOUT_MS));
+    waiting.add(new Waiting(reply, node.state().serial(), node.nowMs() + COPY_TIMEOUT_MS));
     node.soon(0);
   }
 

@@ -96,9 +96,7 @@ final class Joining implements RespLink.Events {
             node.host.isEmpty() ? "empty" : "data",
             text(node.nodes()),
             node.map() == null ? "-" : node.map().encode(),
-            sendsState
-                ? new String(node.state().changesFrom(null), StandardCharsets.ISO_8859_1)
-                : "-");
+            sendsState ? new String(node.state().whole(), StandardCharsets.ISO_8859_1) : "-");
     sendsState = false;
     link.send(this::answered, node.own.request(words));
   }

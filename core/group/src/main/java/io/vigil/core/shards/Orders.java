@@ -4,6 +4,7 @@ import io.vigil.core.base.Address;
 import io.vigil.core.base.Numbers;
 import io.vigil.core.base.Sequences;
 import io.vigil.core.base.SlotRanges;
+import io.vigil.core.base.SnapshotMap;
 import io.vigil.core.cluster.migration.SlotMigration;
 import io.vigil.core.command.common.Invocation;
 import io.vigil.core.consensus.Consensus;
@@ -14,10 +15,8 @@ import io.vigil.core.router.ShardMap;
 import io.vigil.core.shared.ShardEntries;
 import io.vigil.core.spec.CommandError;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
-import java.util.SortedMap;
 
 /**
  * REPLCONF SHARD, whose one argument is a message from another shard's primary.
@@ -29,7 +28,7 @@ import java.util.SortedMap;
  *   CAN-SWITCH site                           likewise
  *   FORCED id epoch                           between any nodes; see ShardGenerations
  *   ESTABLISH ..., OUTCOME ...                of a move, as in CLUSTER SYNCSLOTS
- *   POLL  first epoch -|sizes                 from the first group; each gets a ShardReport
+ *   POLL  first epoch -|sizes|sums            from the first group; each gets a ShardReport
  *   COPY  first epoch changes
  *   MOVE  first epoch target slots
  *   GRANT first epoch version slots           what this shard owns from now on
@@ -41,6 +40,9 @@ final class Orders {
       new CommandError("TRYAGAIN This node is not a serving primary");
   static final String SIZES = "sizes";
 
+  /** Asks for the state's sum in all later reports. 0.9.0 sends "-", and does not heed this. */
+  static final String SUMS = "sums";
+
   private static final int ORDER_WORDS = 4;
   private static final int JOIN_WORDS = 7;
 
@@ -49,8 +51,9 @@ final class Orders {
   // Of the latest order, so that a deposed primary's come too late.
   private String firstId = "";
   private long firstEpoch;
+  private boolean firstTakesSums;
 
-  private String copiedDigest;
+  private String copiedSum;
 
   /** A GRANT that waits while the keys that it takes are saved; otherwise null. */
   private Grant waiting;
@@ -96,12 +99,13 @@ final class Orders {
       join(in, words);
     } else if (words.length >= ORDER_WORDS && !node.isFirst()) {
       requireLatest(words[1], number(words[2]));
+      firstTakesSums |= words[3].equals(SUMS);
       obey(words);
       if (node.map() != null) { // Else the order may be for an earlier group at these addresses.
         node.joining.polled();
       }
       node.log.holdReplyUntilCommit();
-      in.reply().bulk(report(words[3].equals(SIZES)).encode());
+      in.reply().bulk(report(words[3].equals(SIZES), firstTakesSums).encode());
     } else {
       throw CommandError.SYNTAX;
     }
@@ -136,6 +140,7 @@ final class Orders {
     if ((id.equals(firstId) && epoch < firstEpoch) || node.generations.overrule(id, epoch)) {
       throw new CommandError("ERR The first group has a later primary");
     }
+    firstTakesSums &= id.equals(firstId) && epoch == firstEpoch;
     firstId = id;
     firstEpoch = epoch;
   }
@@ -208,7 +213,7 @@ final class Orders {
         waiting != null);
   }
 
-  private SortedMap<String, String> valuesAfter(String changes) {
+  private SnapshotMap<String> valuesAfter(String changes) {
     try {
       return node.state().valuesAfter(changes.getBytes(StandardCharsets.ISO_8859_1));
     } catch (Malformed wrong) {
@@ -216,38 +221,25 @@ final class Orders {
     }
   }
 
-  private void copy(SortedMap<String, String> values) {
+  private void copy(SnapshotMap<String> values) {
     ShardMap map = values == null ? null : ShardMap.parse(ShardEntries.noteIn(values, Shards.MAP));
     if (map == null
         || map.find(node.own.groupId()) == null
         || (node.map() != null && map.version() < node.map().version())) {
       return;
     }
-    if (copiedDigest != null && !copiedDigest.equals(node.state().digest())) {
+    if (copiedSum != null && !copiedSum.equals(node.state().sum())) {
       node.logger.warning(
           "Users or settings were changed in this shard's files, and the first group's replace"
               + " them. Make the change there.");
     }
-    adopt(values);
-    copiedDigest = node.state().digest();
-  }
-
-  /** Replaces this group's shared state. */
-  void adopt(SortedMap<String, String> values) {
-    List<byte[]> libraries = CopiedState.librariesIn(values);
-    if (!Arrays.deepEquals(
-        libraries.toArray(), CopiedState.librariesIn(node.state().values()).toArray())) {
-      String error = node.host.replaceLibraries(libraries);
-      if (error != null) {
-        throw new CommandError("ERR " + error);
-      }
-    }
-    node.entries.copy(values);
+    node.ownState.write(values);
+    copiedSum = node.state().sum();
   }
 
   /** A replica's state follows its primary's copies. */
   void deposed() {
-    copiedDigest = null;
+    copiedSum = null;
     waiting = null;
   }
 
@@ -279,7 +271,7 @@ final class Orders {
         in.defer());
   }
 
-  ShardReport report(boolean withSizes) {
+  ShardReport report(boolean withSizes, boolean withSum) {
     Consensus consensus = node.replication.consensus();
     SlotMigration last = node.own.moves.records().stream().findFirst().orElse(null);
     boolean failed = last != null && last.export() && last.state() == SlotMigration.State.FAILED;
@@ -295,7 +287,7 @@ final class Orders {
             && consensus.leadership().otherSiteHoldsView()
             && !consensus.view().isSwitching()
             && node.group.sharding().isUnanimous(),
-        node.state().digest(),
+        withSum ? node.state().sum() : node.state().digest(),
         node.map() == null ? "" : node.map().encode(),
         moving == null ? "" : SlotRanges.text(moving),
         failed ? last.message() : "",

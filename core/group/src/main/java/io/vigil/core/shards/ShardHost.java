@@ -1,5 +1,6 @@
 package io.vigil.core.shards;
 
+import io.vigil.core.base.SnapshotMap;
 import io.vigil.core.cluster.local.ImportRoom;
 import io.vigil.core.cluster.local.SlotData;
 import io.vigil.core.session.Session;
@@ -43,9 +44,9 @@ public interface ShardHost extends SlotData {
   /** True without a key in any database. */
   boolean isEmpty();
 
-  /** The sources of the function libraries; an unchanged one stays the same array. */
-  List<byte[]> libraries();
+  /** The sources of the function libraries, by name. */
+  SnapshotMap<byte[]> libraries();
 
-  /** Replaces them here and on the replicas; returns why it cannot, or null. */
-  String replaceLibraries(List<byte[]> sources);
+  /** Removes and adds these sources here and on the replicas; returns why it cannot, or null. */
+  String changeLibraries(List<byte[]> removed, List<byte[]> added);
 }

@@ -91,12 +91,12 @@ final class ShardLink implements RespLink.Events {
   }
 
   boolean has(CopiedState state) {
-    return isOwn() || (copied != null && state != null && copied.digest().equals(state.digest()));
+    return isOwn() || (copied != null && state != null && copied.sum().equals(state.sum()));
   }
 
   void step() {
     if (isOwn()) {
-      take(++coordinator.clock, node.orders.report(lacksSizes()), null);
+      take(++coordinator.clock, node.orders.report(lacksSizes(), true), null);
       return;
     }
     KnownShard known = node.directory.find(id);
@@ -146,9 +146,10 @@ final class ShardLink implements RespLink.Events {
       sentMs = node.nowMs();
       link = node.log.connect(primary, LinkPolicy.RELAY, this);
     } else if (report == null || state == null || has(state)) {
-      send("POLL", lacksSizes() ? Orders.SIZES : "-", null);
+      send("POLL", lacksSizes() ? Orders.SIZES : Orders.SUMS, null);
     } else {
-      send("COPY", new String(state.changesFrom(copied), StandardCharsets.ISO_8859_1), state);
+      byte[] changes = copied == null ? state.whole() : state.changesFrom(copied, report.digest());
+      send("COPY", new String(changes, StandardCharsets.ISO_8859_1), state);
     }
   }
 
@@ -218,7 +219,7 @@ final class ShardLink implements RespLink.Events {
     problem = "";
     copied =
         Arrays.asList(coordinator.state, sent, copied).stream()
-            .filter(each -> each != null && each.digest().equals(next.digest()))
+            .filter(each -> each != null && each.isNamedBy(next.digest()))
             .findFirst()
             .orElse(null);
     retries = sent != null && copied == null;
@@ -226,7 +227,7 @@ final class ShardLink implements RespLink.Events {
 
   @Override
   public void opened() {
-    send("POLL", "-", null);
+    send("POLL", Orders.SUMS, null);
   }
 
   @Override

@@ -20,7 +20,7 @@ import java.util.TreeMap;
  * @param settled see {@link OwnShard#isSettled}
  * @param fit all its voters are online and have {@code vigil-shards}, and a standby site has its
  *     ledger
- * @param digest of its {@link CopiedState}
+ * @param digest the sum or digest of its {@link CopiedState}
  * @param map its copy, or empty
  * @param move the slots that it is exporting or importing, or empty
  * @param failure why its last export has failed, or empty

@@ -64,6 +64,7 @@ public final class Shards {
   final PolledPeers peers;
   final OwnSlots slots;
   final OwnShard own;
+  final OwnState ownState = new OwnState(this);
   final Orders orders = new Orders(this);
   final Joining joining = new Joining(this);
   final Totals totals = new Totals(this);
@@ -83,9 +84,6 @@ public final class Shards {
   private String mapText;
   private ShardMap map;
   private String announcedSlots = "";
-  private List<byte[]> libraries = List.of();
-  private long libraryChanges;
-  private CopiedState state;
   private Timer timer;
   private long timerMs;
   private long directoryTickedMs = Long.MIN_VALUE / 2;
@@ -209,22 +207,8 @@ public final class Shards {
     return members.isEmpty() ? settings.vigilGroup.get() : members;
   }
 
-  /** Grows with every change of the state that shards share. */
-  long serial() {
-    List<byte[]> now = host.libraries();
-    if (!now.equals(libraries)) {
-      libraries = now;
-      libraryChanges++;
-    }
-    return entries.changes() + libraryChanges;
-  }
-
   CopiedState state() {
-    long serial = serial();
-    if (state == null || state.serial() != serial) {
-      state = CopiedState.of(serial, log.offset(), entries.copied(), libraries);
-    }
-    return state;
+    return ownState.read();
   }
 
   // ---- steps

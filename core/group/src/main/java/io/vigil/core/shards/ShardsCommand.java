@@ -153,7 +153,9 @@ record ShardsCommand(Shards node) {
     for (Shard shard : map == null ? List.<Shard>of() : map.shards()) {
       ShardLink link = coordinator.links.get(shard.id());
       ShardReport report =
-          link != null ? link.report : shard.equals(map.first()) ? node.orders.report(false) : null;
+          link != null
+              ? link.report
+              : shard.equals(map.first()) ? node.orders.report(false, true) : null;
       BitSet slots =
           report == null
               ? new BitSet()

@@ -2,6 +2,7 @@ package io.vigil.core.shards;
 
 import io.vigil.core.base.Address;
 import io.vigil.core.base.Invariant;
+import io.vigil.core.base.SnapshotMap;
 import io.vigil.core.consensus.View;
 import io.vigil.core.router.Shard;
 import io.vigil.core.router.ShardMap;
@@ -10,7 +11,6 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.SortedMap;
 
 /**
  * Keeps a first group that has lost its files from starting over with all slots, and lets it take
@@ -86,7 +86,7 @@ final class Succession {
   private ShardMap inherited;
 
   /** The shared state that belongs to that map; null until a shard has sent it. */
-  private SortedMap<String, String> inheritedState;
+  private SnapshotMap<String> inheritedState;
 
   private long inheritedMs;
 
@@ -218,7 +218,7 @@ final class Succession {
               throw new CommandError("TRYAGAIN The other shards have had no time to reply");
           case STARTS_OVER -> null;
           case REPLACES -> {
-            node.orders.adopt(inheritedState);
+            node.ownState.write(inheritedState);
             List<Shard> shards = new ArrayList<>(inherited.shards());
             shards.set(0, self);
             yield inherited.with(shards);

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.vigil.core.base.Address;
 import io.vigil.core.base.Latin1;
 import io.vigil.core.base.SlotRanges;
+import io.vigil.core.base.SnapshotMap;
 import io.vigil.core.cluster.strong.SlotLedger;
 import io.vigil.core.resp.Fields.Malformed;
 import java.util.Arrays;
@@ -65,28 +66,31 @@ class ShardMessagesTest {
     assertThat(MoveFacts.parse(facts.words().getLast())).isEqualTo(facts);
   }
 
+  private static CopiedState after(CopiedState state, String... namesAndValues) {
+    SnapshotMap<String> values = state.values();
+    for (int i = 0; i < namesAndValues.length; i += 2) {
+      values = values.with(namesAndValues[i], namesAndValues[i + 1]);
+    }
+    return state.next(0, 0, values);
+  }
+
   @Test
   void changesApplyOnlyToTheirBaseAndAWholeStateToAny() throws Malformed {
-    CopiedState old =
-        CopiedState.of(
-            1, 0, new TreeMap<>(Map.of("kept", "1", "gone", "1", "set", "1")), List.of());
-    CopiedState next =
-        CopiedState.of(2, 0, new TreeMap<>(Map.of("kept", "1", "set", "2")), List.of());
-    assertThat(old.valuesAfter(next.changesFrom(old))).isEqualTo(next.values());
-    assertThat(old.valuesAfter(next.changesFrom(null))).isEqualTo(next.values());
-    assertThat(next.valuesAfter(next.changesFrom(old))).isNull();
+    CopiedState old = after(new CopiedState(), "kept", "1", "gone", "1", "set", "1");
+    CopiedState next = after(old, "gone", null, "set", "2");
+    assertThat(next.sum()).isEqualTo(after(new CopiedState(), "kept", "1", "set", "2").sum());
+    assertThat(old.next(0, 0, old.valuesAfter(next.whole())).digest()).isEqualTo(next.digest());
+    for (String reported : List.of(old.sum(), old.digest())) {
+      byte[] changes = next.changesFrom(old, reported);
+      assertThat(old.next(0, 0, old.valuesAfter(changes)).digest()).isEqualTo(next.digest());
+      assertThat(next.valuesAfter(changes)).isNull();
+    }
   }
 
   @Test
   void scriptsAndLibrariesCountInTheDigestByNameAsInEarlierReleases() {
     Function<String, String> digest =
-        source ->
-            CopiedState.of(
-                    0,
-                    0,
-                    new TreeMap<>(Map.of("script:sha", source, "library:sha", source)),
-                    List.of())
-                .digest();
+        source -> after(new CopiedState(), "script:sha", source, "library:sha", source).digest();
     assertThat(digest.apply("return 1")).isEqualTo(digest.apply(""));
   }
 }

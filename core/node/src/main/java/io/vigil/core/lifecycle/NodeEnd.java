@@ -24,6 +24,7 @@ public record NodeEnd(
     Replication replication,
     ClientPause pause,
     Mode mode,
+    Runnable finishSharedFiles,
     String pidFile,
     Runnable closeListeners)
     implements ShutdownSequence.Owner {
@@ -131,6 +132,7 @@ public record NodeEnd(
   @Override
   public void removeUnfinishedFiles() {
     persistence.end();
+    finishSharedFiles.run();
     env.offload().await(StateFile.LANE);
     if (mode.hasHandedOver()) {
       rememberRole();

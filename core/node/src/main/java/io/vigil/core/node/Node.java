@@ -281,7 +281,7 @@ public final class Node {
                 loading,
                 persistence.state(),
                 aof,
-                () -> scripting.functions().current().sources(),
+                () -> scripting.functions().current().sourcesByName(),
                 functions,
                 () -> keyspace.size() == 0));
     data.share(state);
@@ -509,6 +509,15 @@ public final class Node {
     lifecycle.start(ready);
   }
 
+  private void finishSharedFiles() {
+    if (shared != null) {
+      shared.beforeShutdown();
+    }
+    if (sharedUsers != null) {
+      sharedUsers.beforeShutdown();
+    }
+  }
+
   /** This node's part in the end of its process; {@code pidFile} is null when there is none. */
   public ShutdownSequence.Owner shutdownOwner(String pidFile, Runnable stopListening) {
     return new NodeEnd(
@@ -521,6 +530,7 @@ public final class Node {
         replication,
         sessions.pause(),
         mode,
+        this::finishSharedFiles,
         pidFile,
         stopListening);
   }

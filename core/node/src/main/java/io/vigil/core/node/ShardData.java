@@ -2,20 +2,20 @@ package io.vigil.core.node;
 
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.Ascii;
+import io.vigil.core.base.SnapshotMap;
 import io.vigil.core.cluster.local.ImportRoom;
 import io.vigil.core.command.data.Recipients;
 import io.vigil.core.config.Durability;
 import io.vigil.core.consensus.Leadership;
 import io.vigil.core.consensus.View;
 import io.vigil.core.keyspace.Database;
-import io.vigil.core.persist.store.LibraryStore;
-import io.vigil.core.rdb.RdbException;
 import io.vigil.core.replication.UsageReports;
 import io.vigil.core.role.GroupMember;
 import io.vigil.core.session.Session;
 import io.vigil.core.shards.OwnSlots;
 import io.vigil.core.shards.ShardHost;
 import io.vigil.core.shards.SlotSizes;
+import io.vigil.core.spec.CommandError;
 import java.util.BitSet;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -160,30 +160,27 @@ final class ShardData extends SlotTransfer implements ShardHost {
   }
 
   @Override
-  public List<byte[]> libraries() {
-    return node.scripting.functions().current().sources();
+  public SnapshotMap<byte[]> libraries() {
+    return node.scripting.functions().current().sourcesByName();
   }
 
   @Override
-  public String replaceLibraries(List<byte[]> sources) {
-    LibraryStore.Loading loading = node.functions.loadBeside();
+  public String changeLibraries(List<byte[]> removed, List<byte[]> added) {
+    List<String> names;
     try {
-      for (byte[] source : sources) {
-        loading.add(source);
-      }
-    } catch (RdbException wrong) {
-      return wrong.getMessage();
+      names = node.scripting.functions().change(removed, added);
+    } catch (CommandError wrong) {
+      return "Failed creating the library: " + wrong.text();
     }
-    loading.commit();
     node.persistence.state().changes++;
-    node.propagation.also(
-        0,
-        Arguments.of(
-            Ascii.bytes("FUNCTION"),
-            Ascii.bytes("RESTORE"),
-            node.functions.of(sources),
-            Ascii.bytes("FLUSH")));
-    node.propagation.flushOutsideUnit();
+    node.propagation.beginUnit();
+    names.forEach(name -> node.propagation.also(0, Arguments.of("FUNCTION", "DELETE", name)));
+    if (!added.isEmpty()) {
+      node.propagation.also(
+          0,
+          Arguments.of(Ascii.bytes("FUNCTION"), Ascii.bytes("RESTORE"), node.functions.of(added)));
+    }
+    node.propagation.endUnit();
     return null;
   }
 }

@@ -33,7 +33,7 @@ public final class CallCounter extends ClassLoader {
           .map(type -> type.getProtectionDomain().getCodeSource().getLocation().getPath())
           .toList();
 
-  CallCounter() {
+  public CallCounter() {
     super(CallCounter.class.getClassLoader());
   }
 

@@ -24,7 +24,7 @@ class CoordinatorTest {
     TestClient link = second.linkOf("POLL");
     second.forget();
     net.run(1_500);
-    assertThat(second.received("")).containsOnly("POLL " + first.id() + " 1 -");
+    assertThat(second.received("")).containsOnly("POLL " + first.id() + " 1 sums");
     assertThat(second.gapsMs("POLL")).containsExactly(500L, 500L);
     assertThat(link.isClosed()).isFalse();
     assertThat(first.map().version()).isEqualTo(5);
@@ -123,13 +123,13 @@ class CoordinatorTest {
     net.run(10);
     assertThat(reply + first.call(client)).matches("\\+OK ?\\+OK");
     assertThat(second.received("COPY")).hasSize(1).allMatch(copy -> !copy.contains("user:default"));
-    assertThat(second.state.values()).containsKey("user:ann");
+    assertThat(PlayedShard.mapOf(second.state.values())).containsKey("user:ann");
     first.call("ACL DELUSER ann");
     net.run(200);
-    assertThat(second.state.values()).doesNotContainKey("user:ann");
+    assertThat(PlayedShard.mapOf(second.state.values())).doesNotContainKey("user:ann");
     first.lane().send("FUNCTION", "LOAD", OrdersTest.LIBRARY);
     net.run(200);
-    assertThat(second.state.values()).containsValue(OrdersTest.LIBRARY);
+    assertThat(PlayedShard.mapOf(second.state.values())).containsValue(OrdersTest.LIBRARY);
   }
 
   @Test
@@ -167,12 +167,12 @@ class CoordinatorTest {
     second.stop();
     ShardNode first = net.start("a", files).elected();
     net.run(200);
-    assertThat(first.entries.copied()).containsKey("shard-key:voter");
+    assertThat(first.copied()).containsKey("shard-key:voter");
     assertThat(first.call("SHARDS AWAIT")).isEmpty();
     second.voterKeys.clear();
     second.restart();
     net.run(400);
-    assertThat(first.entries.copied()).doesNotContainKey("shard-key:voter");
+    assertThat(first.copied()).doesNotContainKey("shard-key:voter");
   }
 
   @Test
@@ -198,7 +198,7 @@ class CoordinatorTest {
     pair.getLast().elected();
     net.run(700);
     assertThat(link.isClosed()).isTrue();
-    assertThat(second.received("POLL").getLast()).isEqualTo("POLL " + old.id() + " 2 -");
+    assertThat(second.received("POLL").getLast()).isEqualTo("POLL " + old.id() + " 2 sums");
     assertThat(second.join(old)).startsWith("TRYAGAIN");
     assertThat(old.call("INFO replication"))
         .contains("vigil_shards_keys:0", "vigil_shard_waiting_for: ")

@@ -50,10 +50,10 @@ class JoiningTest {
     assertThat(shard.receive("SITE").asText()).isEqualTo(shard.id() + "  -");
     assertThat(shard.call("ACL SETUSER ann")).as("its users are still its own").isEqualTo("+OK");
 
-    SortedMap<String, String> values = shard.entries.copied();
+    SortedMap<String, String> values = shard.copied();
     values.put(
         "shards:map", new ShardMap(2, 0, true, List.of(first.listed(), shard.listed())).encode());
-    byte[] state = CopiedState.of(0, 0, values, List.of()).changesFrom(null);
+    byte[] state = PlayedShard.stateOf(values).whole();
     long version = first.order(shard, "COPY", new String(state, ISO_8859_1)).version();
     assertThat(problem(shard)).contains("to admit it");
     assertThat(shard.objectionToRelay(false, null)).isEmpty();

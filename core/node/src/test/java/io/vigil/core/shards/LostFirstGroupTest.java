@@ -3,7 +3,6 @@ package io.vigil.core.shards;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.resp.Phrase;
-import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -22,10 +21,10 @@ class LostFirstGroupTest {
     orphan.map = version + ";0;1;" + "0".repeat(40) + "/0/a:6379;" + orphan.id + "/0/b:6379";
     SortedMap<String, String> values = new TreeMap<>();
     if (keepalive != null) {
-      values.putAll(first.entries.copied());
+      values.putAll(first.copied());
       values.put("config:tcp-keepalive", keepalive);
     }
-    orphan.state = CopiedState.of(0, 0, values, List.of());
+    orphan.state = PlayedShard.stateOf(values);
     return orphan.join(first);
   }
 

@@ -11,7 +11,6 @@ import io.vigil.core.node.TestClient;
 import io.vigil.core.resp.Reply;
 import java.util.List;
 import java.util.SortedMap;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -38,12 +37,14 @@ class OrdersTest {
 
   /** Sends the shard's own state with one entry changed; true if it reports that state. */
   private boolean copy(String name, String value, String... libraries) {
-    SortedMap<String, String> values = shard.entries.copied();
+    SortedMap<String, String> values = shard.copied();
     values.put(name, value);
-    CopiedState state =
-        CopiedState.of(0, 0, values, Stream.of(libraries).map(Latin1::bytes).toList());
+    for (String source : libraries) {
+      values.put(CopiedState.nameOfLibrary(Latin1.bytes(source)), source);
+    }
+    CopiedState state = PlayedShard.stateOf(values);
     return first
-        .order(shard, "COPY", new String(state.changesFrom(null), ISO_8859_1))
+        .order(shard, "COPY", new String(state.whole(), ISO_8859_1))
         .digest()
         .equals(state.digest());
   }
@@ -133,7 +134,8 @@ class OrdersTest {
     assertThat(copy("shards:map", map.replace(shard.id(), "other"))).isFalse();
     assertThat(copy("shards:map", "damaged")).isFalse();
     String before = poll().digest();
-    String fromOtherState = new String(first.state.changesFrom(first.state), ISO_8859_1);
+    String fromOtherState =
+        new String(first.state.changesFrom(first.state, first.state.digest()), ISO_8859_1);
     assertThat(first.order(shard, "COPY", fromOtherState).digest()).isEqualTo(before);
     assertThatThrownBy(() -> copy("shards:note", "1", "no library")).hasMessageStartingWith("ERR");
     assertThat(poll().digest()).isEqualTo(before);
@@ -145,6 +147,31 @@ class OrdersTest {
     shard.entries.note("note", "edited");
     assertThat(copy("shards:note", "1")).isTrue();
     assertThat(shard.timesLogged("changed in this shard's files")).isEqualTo(1);
+  }
+
+  @Test
+  void itReportsSumsOnlyToAPrimaryThatHasAskedForThem() {
+    start();
+    CopiedState state = PlayedShard.stateOf(shard.copied());
+    assertThat(poll().digest()).isEqualTo(state.digest());
+    assertThat(first.order(shard, "POLL", Orders.SUMS).digest()).isEqualTo(state.sum());
+    assertThat(first.order(shard, "POLL", Orders.SIZES).digest()).isEqualTo(state.sum());
+    first.epoch++;
+    assertThat(poll().digest()).isEqualTo(state.digest());
+  }
+
+  @Test
+  void aCopyReplacesAndRemovesSingleLibraries() {
+    start();
+    String other = "#!lua name=other\nredis.register_function('g', function() return 1 end)";
+    assertThat(copy("shards:note", "1", LIBRARY, other)).isTrue();
+    assertThat(copy("shards:note", "1", LIBRARY, other.replace("1", "2"))).isTrue();
+    assertThat(shard.call("FCALL f 0", "FCALL g 0")).isEqualTo(":7 :2");
+    assertThatThrownBy(() -> copy("shards:note", "1", LIBRARY, other.replace("'g'", "'f'")))
+        .hasMessageContaining("already exists");
+    assertThat(shard.call("FCALL f 0", "FCALL g 0")).isEqualTo(":7 :2");
+    assertThat(copy("shards:note", "1", other)).isTrue();
+    assertThat(shard.call("FCALL g 0", "FCALL f 0")).startsWith(":1 -ERR Function not found");
   }
 
   @Test

@@ -7,6 +7,7 @@ import io.vigil.core.base.Address;
 import io.vigil.core.base.KeySlot;
 import io.vigil.core.base.Latin1;
 import io.vigil.core.base.SlotRanges;
+import io.vigil.core.base.SnapshotMap;
 import io.vigil.core.cluster.strong.SlotLedger;
 import io.vigil.core.node.TestClient;
 import io.vigil.core.relay.Greeting;
@@ -43,7 +44,7 @@ public final class PlayedShard {
   BitSet owned;
   BitSet stored = new BitSet();
   List<SlotLedger.Transfer> transfers = List.of();
-  CopiedState state = CopiedState.of(0, 0, new TreeMap<>(), List.of());
+  CopiedState state = new CopiedState();
   SiteReport sites = new SiteReport("", false, 0, "");
   String site = "";
   String map = "";
@@ -100,7 +101,7 @@ public final class PlayedShard {
 
   /** Calls the first group, as an empty shard with its {@link #map} and {@link #state}. */
   String join(ShardNode first) {
-    String copy = state.values().isEmpty() ? "-" : new String(state.changesFrom(null), ISO_8859_1);
+    String copy = state.values().isEmpty() ? "-" : new String(state.whole(), ISO_8859_1);
     return first
         .receive(
             String.join(
@@ -282,11 +283,25 @@ public final class PlayedShard {
     };
   }
 
+  static CopiedState stateOf(Map<String, String> values) {
+    SnapshotMap<String> all = SnapshotMap.empty();
+    for (Map.Entry<String, String> each : values.entrySet()) {
+      all = all.with(each.getKey(), each.getValue());
+    }
+    return new CopiedState().next(0, 0, all);
+  }
+
+  static SortedMap<String, String> mapOf(SnapshotMap<String> values) {
+    SortedMap<String, String> map = new TreeMap<>();
+    values.forEach("", map::put);
+    return map;
+  }
+
   private void obey(String[] order) {
     if (order[0].equals("COPY")) {
       try {
-        SortedMap<String, String> values = state.valuesAfter(Latin1.bytes(order[3]));
-        state = values == null ? state : CopiedState.of(0, 0, values, List.of());
+        SnapshotMap<String> values = state.valuesAfter(Latin1.bytes(order[3]));
+        state = values == null ? state : state.next(0, 0, values);
       } catch (Malformed wrong) {
         throw new AssertionError(wrong);
       }

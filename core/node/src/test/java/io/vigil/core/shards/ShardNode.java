@@ -21,6 +21,7 @@ import io.vigil.core.type.builtin.BuiltinTypes;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.SortedMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -60,6 +61,13 @@ public final class ShardNode {
 
   ShardMap map() {
     return ShardMap.parse(entries.note(Shards.MAP));
+  }
+
+  /** The entries that are the same on all shards. */
+  SortedMap<String, String> copied() {
+    SortedMap<String, String> values = PlayedShard.mapOf(entries.snapshot());
+    values.keySet().removeIf(name -> !ShardEntries.isCopied(name));
+    return values;
   }
 
   SlotLedger ledger() {

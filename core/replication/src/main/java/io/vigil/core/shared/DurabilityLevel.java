@@ -1,9 +1,12 @@
 package io.vigil.core.shared;
 
+import io.vigil.core.base.SnapshotMap;
 import io.vigil.core.config.Durability;
 import io.vigil.core.config.Settings;
 import io.vigil.core.env.Env;
+import io.vigil.core.env.FileContent;
 import io.vigil.core.persist.aof.AppendOnlyFile;
+import io.vigil.core.persist.store.GrowingFile;
 import io.vigil.core.persist.store.StateFile;
 import io.vigil.core.role.Replication;
 import java.io.IOException;
@@ -26,9 +29,18 @@ final class DurabilityLevel {
   private final Replication node;
   private final AppendOnlyFile aof;
   private final Entries entries;
-  private final Supplier<List<byte[]>> libraries;
+  private final Supplier<SnapshotMap<byte[]>> libraries;
   private final StateFile file;
-  private List<byte[]> savedLibraries = List.of();
+
+  /** Of the latest save; null before the first, and while no file is needed. */
+  private SavedState saved;
+
+  /** The file after that save; null during it, and if it has failed. */
+  private GrowingFile written;
+
+  /** True while the next save can add to the file. */
+  private boolean mayAdd;
+
   private String savedPath = "";
   private boolean outdated = true;
 
@@ -64,14 +76,18 @@ final class DurabilityLevel {
     }
   }
 
-  /** Throws if the last save has failed, or the disk has no room for {@code moreBytes}. */
-  void checkWritable(long moreBytes) throws IOException {
+  /**
+   * Throws if the last save has failed, or the disk has no room for {@code moreBytes}.
+   *
+   * @param onlyAdds false for a change that may replace or remove a library
+   */
+  void checkWritable(long moreBytes, boolean onlyAdds) throws IOException {
     if (saveFailure != null) {
       throw new IOException(saveFailure.getMessage(), saveFailure);
     }
     String trial = file.path() + ".trial";
     try {
-      file.writeTrial(trial, moreBytes);
+      file.writeTrial(trial, moreBytes, !(onlyAdds && mayAdd));
     } finally {
       env.offloadOrWarn(StateFile.LANE, "Cannot delete " + trial, () -> env.disk().delete(trial));
     }
@@ -79,8 +95,14 @@ final class DurabilityLevel {
 
   /** Runs between commands, once the data are loaded. */
   void tick() {
-    outdated |=
-        needsFile() && !(libraries.get().equals(savedLibraries) && file.path().equals(savedPath));
+    if (!needsFile()) {
+      saved = null;
+      written = null;
+    } else if (saved == null
+        || libraries.get() != saved.libraries()
+        || !file.path().equals(savedPath)) {
+      outdated = true;
+    }
     if (needsFile() && outdated) {
       save();
     }
@@ -187,17 +209,33 @@ final class DurabilityLevel {
     }
     saving = true;
     outdated = false;
-    savedLibraries = libraries.get();
-    savedPath = file.path();
+    SavedState next =
+        new SavedState(node.lineage.establishedGroup(), entries.snapshot(), libraries.get());
+    String path = file.path();
+    GrowingFile present = mayAdd && saved != null && path.equals(savedPath) ? written : null;
+    FileContent addition = present == null ? null : next.additionTo(saved);
+    FileContent content = addition == null ? next.whole() : addition;
+    saved = next;
+    savedPath = path;
+    written = null;
     node.sharedStateSaving();
     env.offload()
-        .run(
+        .submit(
             StateFile.LANE,
-            file.writing(node.lineage.establishedGroup(), entries.records(), savedLibraries),
-            this::saved);
+            () ->
+                addition == null
+                    ? GrowingFile.write(env.disk(), path, content)
+                    : present.add(env.disk(), content),
+            this::saveEnded);
   }
 
-  private void saved(Exception failure) {
+  /** A file that has doubled is replaced, which drops the records that no longer count. */
+  private void saveEnded(GrowingFile result, Exception failure) {
+    written = failure == null ? result : null;
+    mayAdd =
+        written != null
+            && written.bytes() >= GrowingFile.SMALL_BYTES
+            && 2 * written.addedBytes() < written.bytes();
     saveFailure = failure;
     saving = false;
     if (failure == null) {

@@ -4,10 +4,9 @@ import io.vigil.core.acl.PortableUsers;
 import io.vigil.core.base.Invariant;
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.SharedRecord;
+import io.vigil.core.base.SnapshotMap;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SortedMap;
-import java.util.TreeMap;
 
 /**
  * The shared state at this node's offset in the stream. Only records change it, so equal offsets
@@ -30,17 +29,14 @@ final class Entries {
 
   private static final int PIECE_BYTES = 256 * 1024;
 
-  private final SortedMap<String, String> values = new TreeMap<>();
   private final MemoryBudget budget;
+  private SnapshotMap<String> values = SnapshotMap.empty();
   private long heapBytes;
   private long spareBytes;
   private boolean complete;
   private boolean replacing;
 
-  /** Grows with every change. */
-  long changes;
-
-  /** The same, leaving out scripts, which can come at a high rate. */
+  /** Grows with every change except a new script, which can come at a high rate. */
   long configChanges;
 
   Entries(MemoryBudget budget) {
@@ -48,7 +44,6 @@ final class Entries {
   }
 
   void apply(SharedRecord record) {
-    changes++;
     configChanges += Kind.SCRIPT.includes(record.name()) ? 0 : 1;
     if (record.name().equals(BEGIN.name())) {
       clear();
@@ -64,7 +59,8 @@ final class Entries {
   }
 
   private void put(String name, String value) {
-    String old = value == null ? values.remove(name) : values.put(name, value);
+    String old = values.get(name);
+    values = values.with(name, value);
     charge(bytes(name, value) - bytes(name, old), copyBytes(name, value) - copyBytes(name, old));
     Invariant.check(
         values.isEmpty() == (heapBytes == 0), "the shared state's memory is miscounted");
@@ -91,9 +87,8 @@ final class Entries {
   }
 
   void clear() {
-    changes++;
     configChanges++;
-    values.clear();
+    values = SnapshotMap.empty();
     charge(-heapBytes, -spareBytes);
     complete = false;
     replacing = false;
@@ -115,7 +110,17 @@ final class Entries {
   }
 
   List<String> names(Kind kind) {
-    return values.tailMap(kind.entry("")).keySet().stream().takeWhile(kind::includes).toList();
+    List<String> names = new ArrayList<>();
+    values.forEach(kind.entry(""), (name, value) -> names.add(name));
+    return names;
+  }
+
+  SnapshotMap<String> snapshot() {
+    return values;
+  }
+
+  static boolean removesScript(SharedRecord record) {
+    return record.value() == null && Kind.SCRIPT.includes(record.name());
   }
 
   long heapBytes() {
@@ -125,7 +130,7 @@ final class Entries {
   /** The records that recreate these entries. */
   List<SharedRecord> records() {
     List<SharedRecord> records = new ArrayList<>();
-    values.forEach((name, value) -> records.add(new SharedRecord(name, value)));
+    values.forEach("", (name, value) -> records.add(new SharedRecord(name, value)));
     return complete ? framed(records) : records;
   }
 
@@ -139,6 +144,7 @@ final class Entries {
   String digest() {
     StringBuilder text = new StringBuilder(Boolean.toString(complete));
     values.forEach(
+        "",
         (name, value) ->
             text.append('\n').append(Kind.SCRIPT.includes(name) ? name : name + " " + value));
     return PortableUsers.hash(text.toString());

@@ -30,6 +30,7 @@ final class FileAgreement {
   private final Replication node;
   private final Voters voters;
   private final Log log;
+  private final ValueChanges unmerged;
 
   /** By member. Each new primary is sent them again. */
   private final Map<String, FileValues> reports = new TreeMap<>();
@@ -50,6 +51,7 @@ final class FileAgreement {
     this.node = node;
     this.voters = new Voters(node);
     this.log = log;
+    this.unmerged = new ValueChanges(entries);
   }
 
   private boolean isGroup() {
@@ -86,10 +88,12 @@ final class FileAgreement {
   void receive(String member, FileValues report) {
     reports.put(member, report);
     hasNewReport = true;
+    unmerged.forget();
   }
 
   void forgetReports() {
     reports.clear();
+    unmerged.forget();
   }
 
   /** Chance has picked the founder, so the other files may outvote its own. */
@@ -127,7 +131,7 @@ final class FileAgreement {
     boolean gone =
         value == null
             || (value.equals(FileValues.NO_USER)
-                && !MergeBase.read(entries, members()).names().contains(name)
+                && !state.bases.read(members()).has(name)
                 && reports.values().stream().allMatch(report -> value.equals(report.get(name))));
     return gone
         ? new SharedRecord(LastChange.entryOf(name), null)
@@ -139,10 +143,12 @@ final class FileAgreement {
     if (hasNewReport || mergedChanges != entries.configChanges || mergedView != voters.version()) {
       List<String> members = members();
       reports.keySet().retainAll(members);
-      MergeBase base = founding != null ? founding : MergeBase.read(entries, members);
+      MergeBase base = founding != null ? founding : state.bases.read(members);
+      Set<String> changed =
+          unmerged.take(List.of(members, founding != null, state.followsFirstGroup.getAsBoolean()));
       founding = null;
       if (2 * reports.size() > members.size()) {
-        store(base, members, merge(base, members));
+        store(base, members, merge(base, members, changed));
       } else if (base.exists()) {
         store(base, members, List.of());
       }
@@ -161,22 +167,40 @@ final class FileAgreement {
     }
   }
 
-  /** Updates the base, and returns the records that must be stored with it. */
-  private List<SharedRecord> merge(MergeBase base, List<String> members) {
-    FileValues running = FileValues.of(entries);
+  /** The values that the group, the base or a report has, of these entries or else of all. */
+  private Set<String> namesToMerge(Set<String> chosen, FileValues running, MergeBase base) {
     Set<String> names = running.names();
-    names.addAll(base.names());
-    reports.values().forEach(report -> names.addAll(report.names()));
+    if (chosen == null) {
+      names.addAll(base.names());
+      reports.values().forEach(report -> names.addAll(report.names()));
+    } else {
+      FileValues.namesIn(chosen).stream()
+          .filter(name -> base.has(name) || reports.values().stream().anyMatch(r -> r.has(name)))
+          .forEach(names::add);
+    }
     names.removeIf(name -> running.get(name) == null);
+    return names;
+  }
+
+  /**
+   * Updates the base, and returns the records that must be stored with it.
+   *
+   * @param chosen the entries that have changed, or null for all
+   */
+  private List<SharedRecord> merge(MergeBase base, List<String> members, Set<String> chosen) {
+    if (chosen != null) {
+      chosen.addAll(refusals.keySet()); // Any change may have removed the reason.
+    }
+    FileValues running = FileValues.of(entries, chosen);
     Map<String, FileMerge> merges = new TreeMap<>();
     Set<String> changed = new TreeSet<>();
     List<SharedRecord> records = new ArrayList<>();
-    for (String name : names) {
+    for (String name : namesToMerge(chosen, running, base)) {
       FileMerge merge = snapshot(name, running.get(name), base, members.size());
       Outcome outcome = merge.decide();
       merges.put(name, merge);
       if (outcome == Outcome.APPLY) {
-        changed.add(name.equals(FileEdits.PASSWORD) ? LiveState.DEFAULT_USER : name);
+        changed.add(FileValues.entryOf(name));
       }
       if (outcome == Outcome.RECORD || merge.baseDigest() == null) {
         base.agree(name, merge.agreed());

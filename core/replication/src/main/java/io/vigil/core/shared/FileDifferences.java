@@ -3,12 +3,14 @@ package io.vigil.core.shared;
 import io.vigil.core.env.Log;
 import io.vigil.core.replication.InfoLines;
 import io.vigil.core.shared.LastChange.Source;
-import java.util.Comparator;
+import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
@@ -28,7 +30,8 @@ final class FileDifferences {
 
   private final SharedState state;
   private final Log log;
-  private Map<String, Cause> causes = new TreeMap<>();
+  private final ValueChanges unreviewed;
+  private final Map<Cause, Set<String>> differences = new EnumMap<>(Cause.class);
   private long reviewedChanges = -1;
   private long reviewedFiles;
 
@@ -38,6 +41,10 @@ final class FileDifferences {
   FileDifferences(SharedState state, Log log) {
     this.state = state;
     this.log = log;
+    unreviewed = new ValueChanges(state.entries);
+    for (Cause cause : Cause.values()) {
+      differences.put(cause, new TreeSet<>());
+    }
   }
 
   /** Call while the entries are the group's. It does nothing unless they or the files changed. */
@@ -45,43 +52,74 @@ final class FileDifferences {
     if (reviewedChanges == state.entries.configChanges && reviewedFiles == state.edits.version) {
       return;
     }
-    FileValues running = FileValues.of(state.entries);
-    state.edits.compareWith(running);
-    reviewedChanges = state.entries.configChanges;
-    reviewedFiles = state.edits.version;
     joinedWithoutBase |=
         state.auth != null && state.edits.isFirstStart() && !MergeBase.isStored(state.entries);
-    MergeBase base = MergeBase.read(state.entries, state.agreement.members());
-    Set<String> names = running.names();
-    names.addAll(state.edits.inFiles.names());
-    Map<String, Cause> found = new TreeMap<>();
-    for (String name : names) {
-      String own = state.edits.inFiles.get(name);
-      if (own != null && running.get(name) != null && !own.equals(running.get(name))) {
-        found.put(name, causeOf(name, own, running.get(name), base));
-      }
-      if (found.get(name) == Cause.IGNORED) {
-        state.edits.noteIgnored(name, base);
-      }
+    List<String> members = state.agreement.members();
+    if (reviewedFiles != state.edits.version) {
+      unreviewed.forget();
     }
-    logNew(found);
-    causes = found;
+    Set<String> chosen =
+        unreviewed.take(List.of(members, state.agreement.self(), joinedWithoutBase));
+    FileValues running = FileValues.of(state.entries, chosen);
+    Set<String> names = running.names();
+    if (chosen == null) {
+      names.addAll(state.edits.names());
+      differences.values().forEach(names::addAll);
+    } else {
+      names.addAll(FileValues.namesIn(chosen));
+    }
+    state.edits.compareWith(running, names);
+    reviewedChanges = state.entries.configChanges;
+    reviewedFiles = state.edits.version;
+    compare(names, running, state.bases.read(members));
   }
 
-  private Cause causeOf(String name, String own, String running, MergeBase base) {
-    if (state.edits.held.names().contains(name)) {
+  private void compare(Set<String> names, FileValues running, MergeBase base) {
+    boolean differed = count() > 0;
+    Map<String, Cause> found = new TreeMap<>();
+    List<String> unexplained = new ArrayList<>();
+    for (String name : names) {
+      String own = state.edits.inFiles.get(name);
+      Cause cause =
+          own != null && running.get(name) != null && !own.equals(running.get(name))
+              ? causeOf(name, running.get(name), base, unexplained)
+              : null;
+      if (cause == Cause.IGNORED) {
+        state.edits.noteIgnored(name, base);
+      }
+      for (Cause each : Cause.values()) {
+        if (each != cause) {
+          differences.get(each).remove(name);
+        } else if (differences.get(each).add(name)) {
+          found.put(name, cause);
+        }
+      }
+    }
+    state.edits.held.remember(unexplained);
+    logNew(found);
+    if (differed && count() == 0) {
+      log.notice("The users and settings in effect are now those of this node's files.");
+    }
+  }
+
+  private int count() {
+    return differences.values().stream().mapToInt(Set::size).sum();
+  }
+
+  private Cause causeOf(String name, String running, MergeBase base, List<String> unexplained) {
+    if (state.edits.held.contains(name)) {
       return Cause.IGNORED;
     }
     LastChange change = LastChange.read(state.entries, name, running);
     boolean overridden;
     if (joinedWithoutBase && change.source() == Source.UNKNOWN) {
       overridden = false;
-      state.edits.held.remember(name);
+      unexplained.add(name);
     } else {
       overridden =
           !base.exists()
               || change.members().contains(state.agreement.self())
-              || FileValues.digest(own).equals(base.digestOf(name));
+              || FileValues.digest(state.edits.inFiles.get(name)).equals(base.digestOf(name));
     }
     // Outside a group, a new replica is meant to take its primary's values.
     return overridden || state.auth == null ? Cause.OVERRIDDEN : Cause.IGNORED;
@@ -109,14 +147,11 @@ final class FileDifferences {
               + overridden
               + ".");
     }
-    if (found.isEmpty() && !causes.isEmpty()) {
-      log.notice("The users and settings in effect are now those of this node's files.");
-    }
   }
 
-  private String describeNew(Map<String, Cause> found, Cause cause) {
+  private static String describeNew(Map<String, Cause> found, Cause cause) {
     return found.keySet().stream()
-        .filter(name -> found.get(name) == cause && causes.get(name) != cause)
+        .filter(name -> found.get(name) == cause)
         .map(FileDifferences::describe)
         .collect(Collectors.joining(", "));
   }
@@ -130,23 +165,18 @@ final class FileDifferences {
   }
 
   void writeInfo(InfoLines out) {
-    out.field("vigil_file_differences", causes.size());
-    out.field(
-        "vigil_file_values_ignored",
-        causes.values().stream().filter(Cause.IGNORED::equals).count());
-    List<String> names =
-        causes.keySet().stream()
-            .sorted(Comparator.comparing(causes::get))
-            .limit(MOST_INFO_LINES)
-            .toList();
-    for (int i = 0; i < names.size(); i++) {
-      String name = names.get(i);
-      out.field(
-          "vigil_file_difference" + i,
-          (Kind.USER.includes(name) ? "user=" : "setting=")
-              + escaped(idOf(name))
-              + ",cause="
-              + causes.get(name).name().toLowerCase(Locale.ROOT));
+    out.field("vigil_file_differences", count());
+    out.field("vigil_file_values_ignored", differences.get(Cause.IGNORED).size());
+    int line = 0;
+    for (Cause cause : Cause.values()) {
+      for (String name : differences.get(cause).stream().limit(MOST_INFO_LINES - line).toList()) {
+        out.field(
+            "vigil_file_difference" + line++,
+            (Kind.USER.includes(name) ? "user=" : "setting=")
+                + escaped(idOf(name))
+                + ",cause="
+                + cause.name().toLowerCase(Locale.ROOT));
+      }
     }
   }
 

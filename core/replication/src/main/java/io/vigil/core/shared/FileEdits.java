@@ -93,6 +93,8 @@ final class FileEdits {
             && (first ? restoring : isEdited(PASSWORD, values.get(PASSWORD)));
     Set<String> names = new TreeSet<>(values.keySet());
     names.addAll(file.digests.keySet());
+    List<String> corrected = new ArrayList<>();
+    List<String> edits = new ArrayList<>();
     for (String name : names) {
       String value = values.get(name);
       atStart.put(name, digest(value));
@@ -100,11 +102,17 @@ final class FileEdits {
           newPassword && name.equals(LiveState.DEFAULT_USER) && !declaresDefaultUser();
       boolean edited =
           name.equals(PASSWORD) ? newPassword : !first && !followsPassword && isEdited(name, value);
-      if (edited && !corrects(name, value)) {
-        held.add(name);
+      if (edited) {
+        (corrects(name, value) ? corrected : edits).add(name);
       }
       remember(name, value);
     }
+    // The password is also a part of the default user, whose entry has the last word.
+    if (corrected.contains(LiveState.DEFAULT_USER)) {
+      edits.remove(PASSWORD);
+    }
+    held.remove(FileValues.namesIn(corrected));
+    held.add(edits);
     if (newPassword) {
       live.requirePassword(values.get(PASSWORD));
     }
@@ -132,7 +140,6 @@ final class FileEdits {
         FileValues.ofEntry(
             entry, entry.equals(PASSWORD) ? (value.isEmpty() ? "nopass" : "#" + value) : value);
     List<String> names = FileValues.namesIn(entry);
-    held.removeIf(names::contains);
     return agreed != null
         && agreed.equals(names.stream().map(now::get).map(FileValues::digest).toList());
   }
@@ -191,10 +198,22 @@ final class FileEdits {
     FileValues.namesIn(entry).forEach(unread::remove);
   }
 
-  /** Forgets the held edits that are in effect now, and differences that are only in spelling. */
-  void compareWith(FileValues running) {
-    for (String name : inFiles.names()) {
-      if (Kind.USER.includes(name) && !inFiles.get(name).equals(running.get(name))) {
+  /** The values that the files have, or of which this node keeps a note. */
+  Set<String> names() {
+    Set<String> names = inFiles.names();
+    names.addAll(held.names());
+    file.notes.keySet().stream()
+        .filter(note -> note.startsWith(CORRECTION))
+        .forEach(note -> names.add(note.substring(CORRECTION.length())));
+    return names;
+  }
+
+  /** Forgets those held edits that are in effect now, and differences that are only in spelling. */
+  void compareWith(FileValues running, Set<String> names) {
+    for (String name : names) {
+      if (Kind.USER.includes(name)
+          && inFiles.has(name)
+          && !inFiles.get(name).equals(running.get(name))) {
         FileValues saved = FileValues.ofEntry(name, live.rulesAfterSaving(Kind.USER.id(name)));
         if (inFiles.get(name).equals(saved.get(name))) {
           inFiles.set(name, running.get(name));
@@ -202,13 +221,12 @@ final class FileEdits {
         }
       }
     }
-    Predicate<String> inEffect = name -> Objects.equals(inFiles.get(name), running.get(name));
-    held.removeIf(inEffect);
-    file.notes
-        .keySet()
-        .removeIf(
-            note ->
-                note.startsWith(CORRECTION) && inEffect.test(note.substring(CORRECTION.length())));
+    List<String> inEffect =
+        names.stream()
+            .filter(name -> Objects.equals(inFiles.get(name), running.get(name)))
+            .toList();
+    held.remove(inEffect);
+    inEffect.forEach(name -> file.notes.remove(CORRECTION + name));
     file.saveNotes();
   }
 
@@ -243,7 +261,7 @@ final class FileEdits {
       UserParts kept = onlyPassword ? loaded.with(EnumSet.of(UserParts.Part.PASSWORDS), own) : own;
       keptPassword = new SharedRecord(LiveState.DEFAULT_USER, kept.rules());
       live.apply(LiveState.DEFAULT_USER, kept.rules());
-      held.add(onlyPassword ? PASSWORD : LiveState.DEFAULT_USER);
+      held.add(List.of(onlyPassword ? PASSWORD : LiveState.DEFAULT_USER));
       version++;
     }
     file.saveLater();
@@ -316,7 +334,7 @@ final class FileEdits {
   private boolean outlastsFailover(String entry) {
     return !settings.vigilGroup.isSet()
         && !(Kind.USER.includes(entry) && settings.aclFile.isSet())
-        && FileValues.namesIn(entry).stream().anyMatch(held.names()::contains);
+        && FileValues.namesIn(entry).stream().anyMatch(held::contains);
   }
 
   private boolean isSetOutsideFile(String name) {
@@ -331,8 +349,9 @@ final class FileEdits {
     Set<String> names = inFiles.names();
     names.addAll(unread);
     names.addAll(file.digests.keySet());
-    for (String name : UserLoads.entriesOf(users, names)) {
-      held.removeIf(FileValues.namesIn(name)::contains);
+    Set<String> read = UserLoads.entriesOf(users, names);
+    held.remove(FileValues.namesIn(read));
+    for (String name : read) {
       remember(name, users.get(name));
       note(name, users.get(name));
     }

@@ -46,6 +46,16 @@ final class FileValues {
     return running;
   }
 
+  /** The same for only these entries, or for all if that is null. */
+  static FileValues of(Entries entries, Set<String> chosen) {
+    if (chosen == null) {
+      return of(entries);
+    }
+    FileValues running = new FileValues();
+    chosen.forEach(name -> running.put(name, entries.get(name)));
+    return running;
+  }
+
   static FileValues ofEntry(String entry, String value) {
     FileValues one = new FileValues();
     one.put(entry, value);
@@ -57,6 +67,15 @@ final class FileValues {
     return entry.equals(LiveState.DEFAULT_USER)
         ? List.of(FileEdits.PASSWORD, entry)
         : List.of(entry);
+  }
+
+  static List<String> namesIn(Collection<String> entries) {
+    return entries.stream().flatMap(entry -> namesIn(entry).stream()).toList();
+  }
+
+  /** The entry that a value belongs to. */
+  static String entryOf(String name) {
+    return name.equals(FileEdits.PASSWORD) ? LiveState.DEFAULT_USER : name;
   }
 
   /** The names of the values that {@code change} alters in an entry. */
@@ -96,6 +115,10 @@ final class FileValues {
   /** Null if the value is unknown, as for a directive of a later version. */
   String get(String name) {
     return values.getOrDefault(name, Kind.USER.includes(name) ? NO_USER : null);
+  }
+
+  boolean has(String name) {
+    return values.containsKey(name);
   }
 
   void set(String name, String value) {

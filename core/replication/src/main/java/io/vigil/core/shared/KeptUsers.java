@@ -1,5 +1,6 @@
 package io.vigil.core.shared;
 
+import io.vigil.core.base.SharedRecord;
 import io.vigil.core.config.Settings;
 import io.vigil.core.env.Env;
 import io.vigil.core.persist.store.Sidecar;
@@ -19,8 +20,8 @@ import java.util.function.UnaryOperator;
  * </pre>
  */
 final class KeptUsers {
-  private static final String CHANGE = "change-";
-  private static final String KEPT = "kept-";
+  static final String CHANGE = "change-";
+  static final String KEPT = "kept-";
   private static final int DIGESTS = UserParts.Part.values().length;
 
   /** The users in this node's files when it last read or wrote them, by name. */
@@ -45,27 +46,33 @@ final class KeptUsers {
    */
   static Map<String, String> resumedFrom(NodeFile file, UnaryOperator<String> inFiles) {
     Map<String, String> users = new TreeMap<>();
-    for (String note : file.notes.keySet()) {
-      if (note.startsWith(KEPT)) {
-        String name = note.substring(KEPT.length());
-        UserParts user = resumed(file.notes.get(note), UserParts.parse(inFiles.apply(name)));
-        users.put(name, user == null ? null : user.rules());
-      }
-    }
+    file.forEachUserNote(
+        KEPT,
+        (name, note) -> {
+          UserParts user = resumed(note, UserParts.parse(inFiles.apply(name)));
+          users.put(name, user == null ? null : user.rules());
+        });
     return users;
   }
 
   /** Such a node keeps a user only while the shared state, which must be complete, agrees. */
-  static void removeOutdated(NodeFile file, Entries entries) {
-    for (String note : List.copyOf(file.notes.keySet())) {
-      if (note.startsWith(KEPT)) {
-        String name = note.substring(KEPT.length());
-        UserParts shared = UserParts.parse(entries.get(Kind.USER.entry(name)));
-        if (!UserParts.digests(shared).equals(UserParts.digests(userIn(file.notes.get(note))))) {
-          file.notes.remove(note);
-          file.notes.remove(CHANGE + name);
-          file.saveNotes();
-        }
+  static void removeOutdated(NodeFile file, Entries entries, List<SharedRecord> changes) {
+    List<String> names = new ArrayList<>();
+    for (SharedRecord change : changes) {
+      if (change.equals(Entries.END)) {
+        file.forEachUserNote(KEPT, (name, note) -> names.add(name));
+      } else if (Kind.USER.includes(change.name())) {
+        names.add(Kind.USER.id(change.name()));
+      }
+    }
+    for (String name : names) {
+      String note = file.userNote(KEPT + name);
+      if (note != null
+          && !UserParts.digests(UserParts.parse(entries.get(Kind.USER.entry(name))))
+              .equals(UserParts.digests(userIn(wordsOf(note))))) {
+        file.putUserNote(KEPT + name, null);
+        file.putUserNote(CHANGE + name, null);
+        file.saveNotes();
       }
     }
   }
@@ -75,24 +82,23 @@ final class KeptUsers {
     Map<String, UserChange> changes = new TreeMap<>();
     if (env.disk().exists(Sidecar.SHARED.path(settings))) {
       file = new NodeFile(env, settings);
-      file.notes.forEach(
-          (note, words) -> {
-            if (note.startsWith(CHANGE)) {
-              changes.put(
-                  note.substring(CHANGE.length()), UserChange.parse(String.join(" ", words)));
-            }
-          });
+      file.forEachUserNote(CHANGE, (name, note) -> changes.put(name, UserChange.parse(note)));
     }
     return changes;
   }
 
   /** What a user of {@link #read} is in this run. */
   UserParts resumed(String name) {
-    return resumed(file.notes.get(KEPT + name), inFiles.get(name));
+    return resumed(file.userNote(KEPT + name), inFiles.get(name));
   }
 
-  private static UserParts resumed(List<String> words, UserParts now) {
+  private static UserParts resumed(String note, UserParts now) {
+    List<String> words = wordsOf(note);
     return UserParts.resumed(userIn(words), now, UserParts.changedSince(words, now));
+  }
+
+  private static List<String> wordsOf(String note) {
+    return List.of(note.split(" "));
   }
 
   private static UserParts userIn(List<String> words) {
@@ -108,14 +114,14 @@ final class KeptUsers {
     if (user != null) {
       words.add(user.rules());
     }
-    file.notes.put(KEPT + name, words);
-    file.notes.put(CHANGE + name, List.of(change.text()));
+    file.putUserNote(KEPT + name, String.join(" ", words));
+    file.putUserNote(CHANGE + name, change.text());
   }
 
   void remove(String name) {
     if (file != null) {
-      file.notes.remove(KEPT + name);
-      file.notes.remove(CHANGE + name);
+      file.putUserNote(KEPT + name, null);
+      file.putUserNote(CHANGE + name, null);
     }
   }
 
@@ -123,6 +129,12 @@ final class KeptUsers {
   void save() {
     if (file != null) {
       file.saveNotes();
+    }
+  }
+
+  void beforeShutdown() {
+    if (file != null) {
+      file.mergeChanges();
     }
   }
 

@@ -50,14 +50,17 @@ record LastChange(Source source, List<String> members) {
 
   /** The user's entry that ACL LOAD has changed according to this record, or null. */
   static String loadedUser(SharedRecord record) {
+    boolean isLoad =
+        record.name().startsWith(entryOf(""))
+            && record.value() != null
+            && record.value().startsWith(Source.LOAD + " ");
+    return isLoad ? subjectOf(record.name()) : null;
+  }
+
+  /** The entry whose last change is stored under this name. Any other entry is its own subject. */
+  static String subjectOf(String entry) {
     String prefix = entryOf("");
-    if (!record.name().startsWith(prefix)
-        || record.value() == null
-        || !record.value().startsWith(Source.LOAD + " ")) {
-      return null;
-    }
-    String name = record.name().substring(prefix.length());
-    return name.equals(FileEdits.PASSWORD) ? LiveState.DEFAULT_USER : name;
+    return entry.startsWith(prefix) ? FileValues.entryOf(entry.substring(prefix.length())) : entry;
   }
 
   SharedRecord record(String name, String value) {

@@ -1,11 +1,10 @@
 package io.vigil.core.shared;
 
 import io.vigil.core.base.SharedRecord;
+import io.vigil.core.base.SnapshotMap;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.stream.Collectors;
+import java.util.StringJoiner;
 import java.util.stream.Stream;
 
 /**
@@ -21,20 +20,49 @@ final class MergeBase {
   private static final String MEMBERS = Kind.FILES.entry("members");
   private static final String UNKNOWN = "?";
 
-  private final Map<String, String> digests = new TreeMap<>();
+  private SnapshotMap<String> digests = SnapshotMap.empty();
   private boolean exists;
 
-  /** Empty if no member remains, since a restored backup has the base of other nodes' files. */
-  static MergeBase read(Entries entries, List<String> members) {
-    MergeBase base = new MergeBase();
-    base.exists =
-        isStored(entries)
-            && Stream.of(entries.get(MEMBERS).split(" ", -1)).anyMatch(members::contains);
-    String[] words = base.exists ? entries.get(AGREED).split(" ", -1) : new String[0];
-    for (int i = 0; i + 1 < words.length; i += 2) {
-      base.digests.put(words[i], words[i + 1]);
+  /** The entry that the digests were read from; null once they differ from it. */
+  private String stored;
+
+  /** Reads the base, and parses it only if it has changed. */
+  static final class Reader {
+    private final Entries entries;
+    private String text = "";
+    private SnapshotMap<String> digests = SnapshotMap.empty();
+
+    Reader(Entries entries) {
+      this.entries = entries;
     }
-    return base;
+
+    /** Empty if no member remains, since a restored backup has the base of other nodes' files. */
+    MergeBase read(List<String> members) {
+      MergeBase base = new MergeBase();
+      base.exists =
+          isStored(entries)
+              && Stream.of(entries.get(MEMBERS).split(" ", -1)).anyMatch(members::contains);
+      if (base.exists) {
+        base.stored = entries.get(AGREED);
+        digests = base.stored.equals(text) ? digests : parse(base.stored);
+        text = base.stored;
+        base.digests = digests;
+      }
+      return base;
+    }
+
+    private static SnapshotMap<String> parse(String text) {
+      SnapshotMap<String> parsed = SnapshotMap.empty();
+      String[] words = text.split(" ", -1);
+      for (int i = 0; i + 1 < words.length; i += 2) {
+        parsed = parsed.with(words[i], words[i + 1]);
+      }
+      return parsed;
+    }
+  }
+
+  static boolean isEntry(String name) {
+    return name.equals(AGREED) || name.equals(MEMBERS);
   }
 
   static boolean isStored(Entries entries) {
@@ -52,32 +80,39 @@ final class MergeBase {
     return exists;
   }
 
-  Set<String> names() {
-    return digests.keySet();
+  List<String> names() {
+    List<String> names = new ArrayList<>();
+    digests.forEach("", (name, digest) -> names.add(name));
+    return names;
+  }
+
+  boolean has(String name) {
+    return digests.get(name) != null;
   }
 
   /** Null if the files have never agreed on this value. */
   String digestOf(String name) {
     String unlisted = exists && Kind.USER.includes(name) ? FileValues.NO_USER : UNKNOWN;
-    String digest = digests.getOrDefault(name, unlisted);
+    String digest = has(name) ? digests.get(name) : unlisted;
     return digest.equals(UNKNOWN) ? null : digest;
   }
 
   /** A null {@code value} says that the files have yet to agree. */
   void agree(String name, String value) {
-    if (FileValues.NO_USER.equals(value)) {
-      digests.remove(name);
-    } else {
-      digests.put(name, value == null ? UNKNOWN : FileValues.digest(value));
-    }
+    String digest = value == null ? UNKNOWN : FileValues.digest(value);
+    SnapshotMap<String> next =
+        digests.with(name, digest.equals(FileValues.NO_USER) ? null : digest);
+    stored = next == digests ? stored : null;
+    digests = next;
   }
 
   List<SharedRecord> records(List<String> members) {
-    String text =
-        digests.entrySet().stream()
-            .map(each -> each.getKey() + " " + each.getValue())
-            .collect(Collectors.joining(" "));
+    if (stored == null) {
+      StringJoiner text = new StringJoiner(" ");
+      digests.forEach("", (name, digest) -> text.add(name).add(digest));
+      stored = text.toString();
+    }
     return List.of(
-        new SharedRecord(AGREED, text), new SharedRecord(MEMBERS, String.join(" ", members)));
+        new SharedRecord(AGREED, stored), new SharedRecord(MEMBERS, String.join(" ", members)));
   }
 }

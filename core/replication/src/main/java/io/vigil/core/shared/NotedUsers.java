@@ -1,6 +1,6 @@
 package io.vigil.core.shared;
 
-import java.util.List;
+import io.vigil.core.base.SnapshotMap;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -9,27 +9,39 @@ import java.util.TreeMap;
  * until it has loaded its data, since its configuration may be out of date.
  */
 final class NotedUsers {
-  private static final String NOTE = "entry-";
+  static final String NOTE = "entry-";
 
-  private NotedUsers() {}
+  private final NodeFile file;
+
+  /** The entries that the copy stands for; null while it is that of the last run. */
+  private SnapshotMap<String> noted;
+
+  NotedUsers(NodeFile file) {
+    this.file = file;
+  }
 
   /** Call while the entries are complete and in effect. The file's next save stores the copy. */
-  static void write(NodeFile file, Entries entries) {
-    file.notes.keySet().removeIf(name -> name.startsWith(NOTE));
-    for (String name : entries.names(Kind.USER)) {
-      file.notes.put(NOTE + name, List.of(entries.get(name)));
+  void write(Entries entries) {
+    if (noted == null) {
+      read().keySet().forEach(name -> file.putUserNote(NOTE + name, entries.get(name)));
+      noted = SnapshotMap.empty();
     }
+    entries
+        .snapshot()
+        .changesSince(
+            noted,
+            (name, before, rules) -> {
+              if (Kind.USER.includes(name)) {
+                file.putUserNote(NOTE + name, rules);
+              }
+            });
+    noted = entries.snapshot();
   }
 
   /** The entries by name; empty on a new node, or after a release that kept no copy. */
-  static Map<String, String> read(NodeFile file) {
+  Map<String, String> read() {
     Map<String, String> entries = new TreeMap<>();
-    file.notes.forEach(
-        (name, words) -> {
-          if (name.startsWith(NOTE)) {
-            entries.put(name.substring(NOTE.length()), String.join(" ", words));
-          }
-        });
+    file.forEachUserNote(NOTE, entries::put);
     return entries;
   }
 }

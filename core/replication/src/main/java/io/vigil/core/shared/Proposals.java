@@ -96,10 +96,8 @@ final class Proposals implements RespLink.Events {
   }
 
   private String report() {
-    FileValues running = FileValues.of(state.entries);
-    HeldEdits held = state.edits.held;
     return state.edits.inFiles.encode(
-        held.names().stream().filter(name -> held.isRequested(name, running.get(name))).toList(),
+        state.edits.held.requested(FileValues.of(state.entries)),
         // A witness's file may well leave out the users and settings of the data nodes.
         node.replica.isWitness() ? List.of(FileValues.UNEDITED) : state.edits.unread);
   }

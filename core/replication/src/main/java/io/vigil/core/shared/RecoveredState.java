@@ -25,10 +25,12 @@ record RecoveredState(SharedState state, SharedState.Data data, Log log)
   public List<String> export() {
     List<String> content = new ArrayList<>();
     state.entries.records().forEach(record -> content.add(record.text()));
-    data.libraries().get().stream()
-        .map(source -> LIBRARY + new String(source, StandardCharsets.ISO_8859_1))
-        .sorted()
-        .forEach(content::add);
+    List<String> libraries = new ArrayList<>();
+    data.libraries()
+        .get()
+        .forEach(
+            "", (name, source) -> libraries.add(new String(source, StandardCharsets.ISO_8859_1)));
+    libraries.stream().sorted().forEach(source -> content.add(LIBRARY + source));
     return content;
   }
 

@@ -2,13 +2,13 @@ package io.vigil.core.shared;
 
 import io.vigil.core.base.Address;
 import io.vigil.core.base.SharedRecord;
+import io.vigil.core.base.SnapshotMap;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
@@ -43,9 +43,9 @@ public final class ShardEntries {
     return state.entries.isComplete();
   }
 
-  /** Grows with every change of an entry. */
-  public long changes() {
-    return state.entries.changes;
+  /** The same object until an entry changes. */
+  public SnapshotMap<String> snapshot() {
+    return state.entries.snapshot();
   }
 
   /** One of the notes that the shards keep about themselves; null if there is none. */
@@ -87,38 +87,28 @@ public final class ShardEntries {
     }
   }
 
-  /** The entries that are the same on all shards. */
-  public SortedMap<String, String> copied() {
-    SortedMap<String, String> values = new TreeMap<>();
-    for (Kind kind : COPIED) {
-      state.entries.names(kind).forEach(name -> values.put(name, state.entries.get(name)));
-    }
-    return values;
+  /** True for an entry that is the same on all shards. */
+  public static boolean isCopied(String name) {
+    return COPIED.stream().anyMatch(kind -> kind.includes(name));
   }
 
-  /** The value of a note in {@link #copied}. */
-  public static String noteIn(Map<String, String> values, String name) {
+  /** The value of a note among copied entries. */
+  public static String noteIn(SnapshotMap<String> values, String name) {
     return values.get(Kind.SHARDS.entry(name));
   }
 
-  /** Makes {@link #copied} equal to these values, and puts them into effect. */
-  public void copy(Map<String, String> values) {
-    Map<String, String> own = copied();
-    List<SharedRecord> records = new ArrayList<>();
-    if (!values.keySet().containsAll(state.entries.names(Kind.SCRIPT))) {
+  /** Puts the changes into effect that lead to these values. Scripts go only all at once. */
+  public void copy(List<SharedRecord> changes, SnapshotMap<String> values) {
+    List<SharedRecord> records = new ArrayList<>(changes);
+    records.removeIf(each -> !isCopied(each.name()));
+    if (records.stream().anyMatch(Entries::removesScript)) {
       state.live.flushScripts();
+      records.removeIf(each -> Kind.SCRIPT.includes(each.name()));
       records.add(Entries.FLUSH_SCRIPTS);
-      own.keySet().removeIf(Kind.SCRIPT::includes);
+      values.forEach(
+          Kind.SCRIPT.entry(""), (name, source) -> records.add(new SharedRecord(name, source)));
     }
-    TreeSet<String> names = new TreeSet<>(own.keySet());
-    names.addAll(values.keySet());
-    for (String name : names) {
-      boolean isCopied = COPIED.stream().anyMatch(kind -> kind.includes(name));
-      if (isCopied && !Objects.equals(own.get(name), values.get(name))) {
-        state.live.apply(name, values.get(name));
-        records.add(new SharedRecord(name, values.get(name)));
-      }
-    }
+    records.forEach(each -> state.live.apply(each.name(), each.value()));
     state.publish(records);
   }
 }

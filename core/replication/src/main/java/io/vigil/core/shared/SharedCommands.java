@@ -120,7 +120,9 @@ final class SharedCommands {
     try {
       // Twice the arguments covers their encoding.
       state.level.checkWritable(
-          2L * IntStream.range(0, in.count()).map(in.arguments()::length).sum());
+          2L * IntStream.range(0, in.count()).map(in.arguments()::length).sum(),
+          !in.command().fullName().startsWith("function|")
+              || (in.is(1, "LOAD") && in.count() == 3));
     } catch (IOException e) {
       in.redactFrom(2);
       throw new CommandError(

@@ -5,6 +5,7 @@ import io.vigil.core.base.Address;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.Invariant;
 import io.vigil.core.base.SharedRecord;
+import io.vigil.core.base.SnapshotMap;
 import io.vigil.core.command.common.Services;
 import io.vigil.core.config.ConfigError;
 import io.vigil.core.config.ConfigFile;
@@ -51,6 +52,7 @@ public final class SharedState implements SharedStore {
   private static final long STEADY_REVIEW_MS = 1_000;
 
   final Entries entries;
+  final MergeBase.Reader bases;
   final LiveState live;
   final NodeKeys keys;
   final FileEdits edits;
@@ -75,6 +77,7 @@ public final class SharedState implements SharedStore {
   private final Replication node;
   private final Data data;
   private final NodeFile file;
+  private final NotedUsers notedUsers;
   private final FileDifferences differences;
   private final ImportRun importRun;
 
@@ -108,7 +111,7 @@ public final class SharedState implements SharedStore {
       LoadState loading,
       SaveState saves,
       AppendOnlyFile aof,
-      Supplier<List<byte[]>> libraries,
+      Supplier<SnapshotMap<byte[]>> libraries,
       LibraryStore libraryStore,
       BooleanSupplier isEmpty) {}
 
@@ -122,9 +125,11 @@ public final class SharedState implements SharedStore {
     this.node = node;
     this.data = data;
     entries = new Entries(services.sessions().budget());
+    bases = new MergeBase.Reader(entries);
     retired = new RetiredPasswords(entries::get);
     live = new LiveState(services.access(), config, scripts, services.log());
     file = new NodeFile(services.env(), config.settings());
+    notedUsers = new NotedUsers(file);
     node.links.nodeKey = file.key();
     auth =
         config.settings().vigilGroup.isSet() ? new GroupAuth(file, entries, services, node) : null;
@@ -207,7 +212,7 @@ public final class SharedState implements SharedStore {
   public void start() {
     services.access().ensureLoaded();
     Map<String, String> kept = KeptUsers.resumedFrom(file, live::rulesOf);
-    Map<String, String> noted = NotedUsers.read(file);
+    Map<String, String> noted = notedUsers.read();
     if (auth != null) {
       auth.prover.findFormerUser(noted);
     }
@@ -223,6 +228,11 @@ public final class SharedState implements SharedStore {
       node.recoverWith(new RecoveredState(this, data, services.log()));
     }
     services.env().timers().schedule(TICK_MS, this::tick);
+  }
+
+  /** Starts the last jobs on the node's own file. */
+  public void beforeShutdown() {
+    file.mergeChanges();
   }
 
   private void tick() {
@@ -417,26 +427,21 @@ public final class SharedState implements SharedStore {
         || Kind.IMPORT.includes(change.name());
   }
 
-  private static boolean mayChangeUsers(SharedRecord change) {
-    return Kind.USER.includes(change.name()) || change.equals(Entries.END);
-  }
-
   private void keep(List<SharedRecord> changes) {
     if (!pinned) {
       importRun.refresh();
     }
-    if (entries.isComplete() && changes.stream().anyMatch(SharedState::mayChangeUsers)) {
-      KeptUsers.removeOutdated(file, entries);
+    if (entries.isComplete()) {
+      KeptUsers.removeOutdated(file, entries, changes);
     }
     if (level != null && !pinned) {
       if (changes.stream().anyMatch(SharedState::governsClients)) {
         node.requireFsync();
       }
-      boolean onlyScripts = changes.stream().allMatch(each -> Kind.SCRIPT.includes(each.name()));
-      if (!onlyScripts && entries.isComplete()) {
-        NotedUsers.write(file, entries);
+      if (entries.isComplete()) {
+        notedUsers.write(entries);
       }
-      level.changed(onlyScripts);
+      level.changed(changes.stream().allMatch(each -> Kind.SCRIPT.includes(each.name())));
     }
   }
 

@@ -61,6 +61,9 @@ public final class SharedUsers implements SharedStore {
   private final Map<String, Unpublished> unpublished = new TreeMap<>();
   private final Map<String, Pending> pending = new TreeMap<>();
 
+  /** The deleted users among the changes, unless this node's files have them. */
+  private final Set<String> deleted = new TreeSet<>();
+
   /** Users that the primary has deleted here, until ACL DELUSER on this node has counted them. */
   final Set<String> deletedByPrimary = new TreeSet<>();
 
@@ -107,6 +110,11 @@ public final class SharedUsers implements SharedStore {
     mayNeedCorrections = sharedBefore;
     changes.keySet().forEach(this::keep);
     step();
+  }
+
+  /** Starts the last jobs on the node's own file. */
+  public void beforeShutdown() {
+    kept.beforeShutdown();
   }
 
   /** Keeps CONFIG REWRITE from looking like an edit. */
@@ -185,6 +193,11 @@ public final class SharedUsers implements SharedStore {
   /** A restart ends the wait of a pending change. */
   private void keep(String name) {
     UserChange change = changes.get(name);
+    if (change != null && change.user() == null && !kept.inFiles.containsKey(name)) {
+      deleted.add(name);
+    } else {
+      deleted.remove(name);
+    }
     if (change != null && isOn()) {
       Set<Part> parts = pending.containsKey(name) ? pending.get(name).parts : UserChange.NO_PARTS;
       kept.put(name, change, afterTaking(name, parts));
@@ -393,16 +406,16 @@ public final class SharedUsers implements SharedStore {
   }
 
   private void forgetOldDeletions() {
-    if (changes.size() <= MOST_DELETED) {
+    if (deleted.size() <= MOST_DELETED) {
       return;
     }
-    List<String> deleted =
-        changes.keySet().stream()
-            .filter(name -> changes.get(name).user() == null && !kept.inFiles.containsKey(name))
+    List<String> oldest =
+        deleted.stream()
             .sorted(Comparator.comparingLong(name -> -changes.get(name).timeMs()))
             .skip(MOST_DELETED)
             .toList();
-    for (String name : deleted) {
+    for (String name : oldest) {
+      deleted.remove(name);
       changes.remove(name);
       pending.remove(name);
       deletedByPrimary.remove(name);

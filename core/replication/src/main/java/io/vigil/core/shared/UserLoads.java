@@ -156,6 +156,13 @@ final class UserLoads {
       session.input().commandAnswered();
     }
 
+    /** The users that it loads may lack the client's own. */
+    @Override
+    public boolean postponesDismissal(String reason) {
+      session.input().closeAfterCommand(reason);
+      return true;
+    }
+
     @Override
     public void forget() {
       waiting.remove(this);

@@ -11,6 +11,7 @@ import java.util.function.Function;
 public enum Sidecar {
   STATE(".state", Protection.EXACT),
   SHARED(".shared", Protection.EXACT),
+  SHARED_CHANGES(SHARED::path, ".changes", Protection.EXACT),
   LAG(".lag", Protection.EXACT),
   VOTER(".voter", Protection.EXACT),
   ACKNOWLEDGED(VOTER::path, ".ack", Protection.EXACT),

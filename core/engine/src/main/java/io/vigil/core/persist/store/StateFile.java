@@ -6,12 +6,9 @@ import io.vigil.core.config.Settings;
 import io.vigil.core.env.Disk;
 import io.vigil.core.env.Disk.DiskFile;
 import io.vigil.core.env.FileContent;
-import io.vigil.core.env.Offload.FileJob;
 import io.vigil.core.rdb.RdbException;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.Deque;
@@ -27,6 +24,8 @@ import java.util.zip.CRC32C;
  *   record TEXT        in Base64, as is a library's source
  *   library SOURCE
  * </pre>
+ *
+ * <p>It is a {@link GrowingFile}, in which a later record replaces an earlier one.
  */
 public record StateFile(Disk disk, Settings settings) {
   /** Where this and the other small files of a node are written. A shutdown waits for it. */
@@ -35,7 +34,7 @@ public record StateFile(Disk disk, Settings settings) {
   private static final String RECORD = "record ";
   private static final String LIBRARY = "library ";
 
-  /** Bytes that are encoded or read at a time. A multiple of three needs no padding in Base64. */
+  /** Bytes that are encoded at a time. A multiple of three needs no padding in Base64. */
   private static final int PIECE_BYTES = 3 * 8192;
 
   public String path() {
@@ -46,27 +45,25 @@ public record StateFile(Disk disk, Settings settings) {
     return disk.exists(path());
   }
 
-  /** The job that replaces the file with this content. */
-  public FileJob writing(String group, List<SharedRecord> records, List<byte[]> libraries) {
-    FileContent body =
-        out -> {
-          out.write(Latin1.bytes(group + "\n"));
-          for (SharedRecord record : records) {
-            writeLine(out, RECORD, Latin1.bytes(record.text()));
-          }
-          for (byte[] source : libraries) {
-            writeLine(out, LIBRARY, source);
-          }
-        };
-    FileContent whole =
-        out -> {
-          CRC32C crc = new CRC32C();
-          body.writeTo(crc::update);
-          out.write(Latin1.bytes(Long.toHexString(crc.getValue()) + "\n"));
-          body.writeTo(out);
-        };
-    String path = path();
-    return () -> disk.replacePrivate(path, path + ".tmp", whole);
+  /** All lines of a file. */
+  public static FileContent content(
+      String group, List<SharedRecord> records, List<byte[]> libraries) {
+    return out -> {
+      out.write(Latin1.bytes(group + "\n"));
+      lines(records, libraries).writeTo(out);
+    };
+  }
+
+  /** The lines that add these records and libraries. */
+  public static FileContent lines(List<SharedRecord> records, List<byte[]> libraries) {
+    return out -> {
+      for (SharedRecord record : records) {
+        writeLine(out, RECORD, Latin1.bytes(record.text()));
+      }
+      for (byte[] source : libraries) {
+        writeLine(out, LIBRARY, source);
+      }
+    };
   }
 
   private static void writeLine(FileContent.Sink out, String kind, byte[] content)
@@ -80,12 +77,12 @@ public record StateFile(Disk disk, Settings settings) {
   }
 
   /**
-   * Throws unless the disk takes a replacement that is {@code moreBytes} longer. It waits for no
-   * fsync, and the caller deletes {@code trial}.
+   * Throws unless the disk takes {@code moreBytes}, and with {@code replaces} a copy of the file
+   * too. It waits for no fsync, and the caller deletes {@code trial}.
    */
-  public void writeTrial(String trial, long moreBytes) throws IOException {
+  public void writeTrial(String trial, long moreBytes, boolean replaces) throws IOException {
     long bytes = moreBytes;
-    if (exists()) {
+    if (replaces && exists()) {
       try (DiskFile present = disk.open(path())) {
         bytes += present.size();
       }
@@ -101,7 +98,7 @@ public record StateFile(Disk disk, Settings settings) {
 
   /** Returns the group id. */
   public String readInto(DataSet.Loading data) throws IOException, RdbException {
-    Deque<String> lines = readLines();
+    Deque<String> lines = GrowingFile.read(disk, path());
     String group = lines.remove();
     while (!lines.isEmpty()) {
       String line = lines.remove();
@@ -114,40 +111,6 @@ public record StateFile(Disk disk, Settings settings) {
       }
     }
     return group;
-  }
-
-  /**
-   * The lines after the checksum, which they match. They are the only copy of the file in memory.
-   */
-  private Deque<String> readLines() throws IOException {
-    Deque<String> lines = new ArrayDeque<>();
-    ByteArrayOutputStream line = new ByteArrayOutputStream();
-    byte[] piece = new byte[PIECE_BYTES];
-    try (DiskFile file = disk.open(path())) {
-      int length;
-      while ((length = file.read(piece, 0, piece.length)) >= 0) {
-        int from = 0;
-        for (int at = 0; at < length; at++) {
-          if (piece[at] == '\n') {
-            line.write(piece, from, at - from);
-            lines.add(line.toString(StandardCharsets.ISO_8859_1));
-            line.reset();
-            from = at + 1;
-          }
-        }
-        line.write(piece, from, length - from);
-      }
-    }
-    String expected = lines.poll();
-    CRC32C crc = new CRC32C();
-    for (String each : lines) {
-      crc.update(Latin1.bytes(each));
-      crc.update('\n');
-    }
-    if (lines.isEmpty() || line.size() > 0 || !Long.toHexString(crc.getValue()).equals(expected)) {
-      throw new IOException("it is damaged");
-    }
-    return lines;
   }
 
   static String checksum(String body) {

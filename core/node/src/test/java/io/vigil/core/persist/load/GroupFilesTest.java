@@ -19,6 +19,7 @@ import io.vigil.core.node.RdbFiles;
 import io.vigil.core.node.StorageTester;
 import io.vigil.core.node.StrictDisk;
 import io.vigil.core.persist.load.DataLoader.Origin;
+import io.vigil.core.persist.store.GrowingFile;
 import io.vigil.core.persist.store.SharedStore;
 import io.vigil.core.persist.store.StateFile;
 import io.vigil.core.propagation.Position;
@@ -147,7 +148,9 @@ class GroupFilesTest {
     StorageTester last = started("", Map.of("dump.rdb", RDB));
     StateFile state = new StateFile(last.disk, last.persistence.settings());
     List<SharedRecord> records = List.of(new SharedRecord("name", "a value".repeat(10_000)));
-    state.writing(POSITION.group(), records, List.of(Latin1.bytes(LIBRARY))).run();
+    GrowingFile.write(
+            last.disk, state.path(), StateFile.content(POSITION.group(), records, List.of()))
+        .add(last.disk, StateFile.lines(List.of(), List.of(Latin1.bytes(LIBRARY))));
     StorageTester node = new StorageTester(GROUP, last.disk.afterPowerCut());
     List<SharedRecord> shared = new ArrayList<>();
     node.loader
@@ -172,7 +175,7 @@ class GroupFilesTest {
     assertThat(shared).isEmpty();
 
     String text = last.disk.text(state.path());
-    for (String damaged : List.of("", text.substring(0, text.indexOf("library")))) {
+    for (String damaged : List.of("", text.substring(0, text.indexOf("record")))) {
       assertThat(started(GROUP, Map.of(state.path(), damaged)).log()).contains("it is damaged");
     }
     Map<String, String> files = both(withKey("aof", VOTED), RDB);
@@ -190,8 +193,9 @@ class GroupFilesTest {
             presentBytes == 0 ? Map.of() : Map.of("dump.rdb.state", "x".repeat(presentBytes)));
     StateFile state = new StateFile(disk, new Settings(new ManualEnv()));
     disk.memory.roomBytes(presentBytes + 4096);
-    assertThatThrownBy(() -> state.writeTrial("trial", 4096)).hasMessageContaining("No space");
+    assertThatThrownBy(() -> state.writeTrial("trial", 4096, true))
+        .hasMessageContaining("No space");
     disk.memory.roomBytes(presentBytes + 4096);
-    state.writeTrial("trial", 4000);
+    state.writeTrial("trial", 4000, true);
   }
 }
