@@ -5,7 +5,8 @@ The deployments run one after the other: `valkey` is a primary with two replicas
 `always` are groups at that level, `witness` is `always` with a witness for its third node, and `proxy` is a group at
 `memory` behind `vigil proxy`. `floor` is floor.c, the least that three nodes can do if two must fsync each SET.
 Each holds 100,000 keys, and gets nine GETs to one SET from 32 connections. Latency counts from the time when a request
-was due. CPU and memory are sums over all processes; PSS counts the pages that they share once. Needs gcc.
+was due. CPU and memory are sums over all processes; PSS counts the pages that they share once.
+Vigil runs with the system call filter and the environment of its systemd units. Needs gcc, systemd-analyze and libseccomp.
 """
 import argparse
 import itertools
@@ -20,7 +21,7 @@ from pathlib import Path
 
 import latency_chart
 from comparison import PORT, ROOT, Build, Load, compiled, load, process_cpu_seconds, wait_until
-from forwarding import PROXY_PORT, start_proxy
+from forwarding import PROXY_PORT, start_front
 from group_speed import start_group, start_valkey, start_witnessed_group
 
 KEYS, CLIENTS = 100_000, 32
@@ -55,20 +56,33 @@ def start_floor(cleanup: ExitStack) -> list[int]:
     return pids
 
 
+def as_unit(program: str, args: argparse.Namespace) -> list[str]:
+    """What precedes that program's command."""
+    unit = ROOT / f"packaging/service/vigil-{program}.service"
+    return [] if args.no_filter else [sys.executable, str(ROOT / "bench/as_unit.py"), str(unit)]
+
+
+def start_proxy(cleanup: ExitStack, args: argparse.Namespace) -> int:
+    group = [f"127.0.0.1:{port}" for port in range(PORT, PORT + 3)]
+    command = [str(Path(args.server).with_name("launch")), "proxy", "--port", str(PROXY_PORT), "--group", *group]
+    return start_front(cleanup, PROXY_PORT, *as_unit("proxy", args), *command)
+
+
 def deploy(cleanup: ExitStack, name: str, args: argparse.Namespace) -> tuple[int, list[int]]:
     """Returns the clients' port and the process ids."""
     if name == "floor":
         return PORT, start_floor(cleanup)
+    vigil = Build(name, " ".join([*as_unit("server", args), args.server]), "")
     if name == "valkey":
         server = f"{args.valkey}/valkey-server"
         nodes = start_valkey(cleanup, Build(name, server, ""), PORT, "memory")
         others = [start_sentinel(cleanup, server, PORT + 10 + index) for index in range(3)]
     elif name == "witness":
-        nodes, others = start_witnessed_group(cleanup, Build(name, args.server, ""), PORT, "always", *DEFAULT_SAVE_POINTS), []
+        nodes, others = start_witnessed_group(cleanup, vigil, PORT, "always", *DEFAULT_SAVE_POINTS), []
     else:
         level, options = ("always", DEFAULT_SAVE_POINTS) if name == "always" else ("memory", ())
-        nodes = start_group(cleanup, Build(name, args.server, ""), PORT, level, *options)
-        others = [start_proxy(cleanup, nodes)] if name == "proxy" else []
+        nodes = start_group(cleanup, vigil, PORT, level, *options)
+        others = [start_proxy(cleanup, args)] if name == "proxy" else []
     return PROXY_PORT if name == "proxy" else nodes[0].port, [node.proc.pid for node in nodes] + others
 
 
@@ -104,6 +118,7 @@ def main() -> None:
     parser.add_argument("valkey", help="the directory of valkey-server")
     parser.add_argument("--only", nargs="+", choices=NAMES, default=list(NAMES))
     parser.add_argument("--server", default=str(ROOT / "bin/vigil-server"))
+    parser.add_argument("--no-filter", action="store_true", help="runs Vigil without the units' filter and environment")
     parser.add_argument("--rate", type=int, nargs="+", default=[2_000], help="requests per second; each rate gets new deployments")
     parser.add_argument("--seconds", type=float, default=20, help="of each phase")
     parser.add_argument("--phases", type=int, default=4, help="under load; Valkey and the floor, which have no warm-up, get at most two")

@@ -5,14 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.vigil.it.Ports;
 import io.vigil.it.Script;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A busy server stays up under a seccomp filter that refuses one of the io_uring calls. */
+/** A busy server stays up under a seccomp filter that refuses one of its unusual system calls. */
 @Tag("peer")
 @Tag("extended")
 class SeccompIT {
@@ -63,6 +65,36 @@ class SeccompIT {
             exit $status
             """);
     assertThat(result.output()).contains("Using epoll alone, since " + reason);
+    assertThat(result.code()).as(result.output()).isZero();
+  }
+
+  /** The first call is io_uring_setup, and the other sched_setattr on x86-64 and on Arm. */
+  @ParameterizedTest
+  @CsvSource({
+    "425, 425, kill, grep -q ' 20000000$' /proc/$server/task/*/sched",
+    "314, 274, kill, grep -q 'keep their time slice' log",
+    "314, 274, error, grep -q 'keep their time slice' log"
+  })
+  void theCompilersGetTheirTimeSliceUnlessTheFilterForbidsIt(
+      String onX86, String onArm, String action, String outcome) throws IOException {
+    String[] kernel = System.getProperty("os.version").split("\\D", -1);
+    Assumptions.assumeTrue(
+        100 * Integer.parseInt(kernel[0]) + Integer.parseInt(kernel[1]) >= 612
+            && Files.exists(Path.of("/proc/self/sched")),
+        "the kernel has and shows time slices");
+    String call = System.getProperty("os.arch").equals("amd64") ? onX86 : onArm;
+    Script.Result result =
+        Script.run(
+            folder,
+            Map.of("sandbox", SANDBOX, "port", "" + Ports.block(1), "VIGIL_HEAP", "256"),
+            """
+            python3 -c "$sandbox" %s %s "$(command -v redis-server)" --port $port --save '' > log &
+            server=$!
+            until %s && grep -q 'Ready to accept' log; do kill -0 $server || exit; sleep 0.05; done
+            kill $server
+            wait $server
+            """
+                .formatted(call, action, outcome));
     assertThat(result.code()).as(result.output()).isZero();
   }
 }
