@@ -48,14 +48,17 @@ final class GroupConsoleTest {
   /** The charts, tables and failovers, which must be the same on every node. */
   private String shared() {
     scenario.run(EXCHANGED_MS);
-    List<String> views =
-        nodes.stream()
-            .filter(SimMachine::isAlive)
-            .map(node -> status(node).replaceFirst(".*\"activity\"", ""))
-            .distinct()
-            .toList();
-    assertThat(views).hasSize(1);
-    return views.getFirst();
+    // The nodes add a point to the charts one after another.
+    scenario.await("the same view on every node", 500, () -> views().size() == 1);
+    return views().getFirst();
+  }
+
+  private List<String> views() {
+    return nodes.stream()
+        .filter(SimMachine::isAlive)
+        .map(node -> status(node).replaceFirst(".*\"activity\"", ""))
+        .distinct()
+        .toList();
   }
 
   private static List<Long> numbers(String json, String name) {
