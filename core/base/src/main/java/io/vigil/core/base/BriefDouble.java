@@ -2,6 +2,7 @@ package io.vigil.core.base;
 
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 
 /**
  * A double as Redis prints it since 7.2: with few digits, which read back give the same double. The
@@ -16,7 +17,8 @@ import java.nio.charset.StandardCharsets;
  * </pre>
  */
 public final class BriefDouble {
-  private static final int MAX_DIGITS = 18;
+  public static final int MAX_CHARS = 32;
+
   private static final int FRACTION_BITS = 52;
   private static final long HIDDEN_BIT = 1L << FRACTION_BITS;
   private static final int EXPONENT_BIAS = 1023 + FRACTION_BITS;
@@ -39,13 +41,19 @@ public final class BriefDouble {
     }
   }
 
-  private final byte[] digits = new byte[MAX_DIGITS];
+  /** The digits are written to {@code text} from {@code start} on, and spelled out in place. */
+  private final byte[] text;
+
+  private final int start;
   private int count;
 
   /** The value is the digits times ten to this. */
   private int scale;
 
-  private BriefDouble() {}
+  private BriefDouble(byte[] text, int start) {
+    this.text = text;
+    this.start = start;
+  }
 
   private static void setPower(int index, int power) {
     BigInteger ten = BigInteger.TEN.pow(Math.abs(power));
@@ -70,16 +78,26 @@ public final class BriefDouble {
     if (Double.isNaN(value)) {
       return "nan";
     }
-    String sign = Double.doubleToRawLongBits(value) < 0 ? "-" : "";
     if (Double.isInfinite(value)) {
-      return sign + "inf";
+      return value < 0 ? "-inf" : "inf";
+    }
+    byte[] text = new byte[MAX_CHARS];
+    return new String(text, 0, write(value, text, 0), StandardCharsets.ISO_8859_1);
+  }
+
+  /** Writes a finite value where there is room for {@link #MAX_CHARS}, and returns the end. */
+  public static int write(double value, byte[] text, int at) {
+    int start = at;
+    if (Double.doubleToRawLongBits(value) < 0) {
+      text[start++] = '-';
     }
     if (value == 0) {
-      return sign + "0";
+      text[start] = '0';
+      return start + 1;
     }
-    BriefDouble brief = new BriefDouble();
+    BriefDouble brief = new BriefDouble(text, start);
     brief.take(Math.abs(value));
-    return sign + brief.spell();
+    return brief.spell();
   }
 
   // ---- Digits ----
@@ -138,17 +156,20 @@ public final class BriefDouble {
   private void generate(long top, long delta, long toValue, int one) {
     long whole = top >>> one;
     long rest = top & (1L << one) - 1;
-    long unit = 1_000_000_000;
-    for (int left = 9; left >= 0; left--) {
-      addDigit((int) (whole / unit));
-      whole %= unit;
-      long remainder = (whole << one) + rest;
-      if (Long.compareUnsigned(remainder, delta) <= 0) {
-        scale += left;
-        lowerLast(delta, remainder, unit << one, toValue);
-        return;
+    int end = Numbers.writeLong(whole, text, start);
+    count = end - start;
+    if (Long.compareUnsigned(rest, delta) <= 0) {
+      // The last digits of the whole part are not needed, as long as they are worth at most delta.
+      long spare = delta - rest >>> one;
+      long dropped = 0;
+      long unit = 1;
+      while (count > 1 && dropped + (text[start + count - 1] - '0') * unit <= spare) {
+        dropped += (text[start + --count] - '0') * unit;
+        unit *= 10;
+        scale++;
       }
-      unit /= 10;
+      lowerLast(delta, (dropped << one) + rest, unit << one, toValue);
+      return;
     }
     long widened = delta;
     long distance = toValue;
@@ -156,17 +177,12 @@ public final class BriefDouble {
       rest *= 10;
       widened *= 10;
       distance *= 10;
-      scale--;
-      addDigit((int) (rest >>> one));
+      text[end++] = (byte) ('0' + (rest >>> one));
       rest &= (1L << one) - 1;
     } while (Long.compareUnsigned(rest, widened) >= 0);
+    scale -= end - start - count;
+    count = end - start;
     lowerLast(widened, rest, 1L << one, distance);
-  }
-
-  private void addDigit(int digit) {
-    if (digit != 0 || count > 0) {
-      digits[count++] = (byte) ('0' + digit);
-    }
   }
 
   /** Brings the last digit nearer to the value, as long as it stays above the lower end. */
@@ -176,26 +192,44 @@ public final class BriefDouble {
         && Long.compareUnsigned(delta - at, unit) >= 0
         && (Long.compareUnsigned(at + unit, toValue) < 0
             || Long.compareUnsigned(toValue - at, at + unit - toValue) > 0)) {
-      digits[count - 1]--;
+      text[start + count - 1]--;
       at += unit;
     }
   }
 
   // ---- Text ----
 
-  private String spell() {
-    String text = new String(digits, 0, count, StandardCharsets.ISO_8859_1);
+  /** Returns the end of the text. */
+  private int spell() {
     int exponent = scale + count - 1;
     if (scale >= 0 && exponent < count + 7) {
-      return text + "0".repeat(scale);
+      insertZeros(count, scale);
+      return start + count;
     }
     if (scale < 0 && (scale > -7 || Math.abs(exponent) < 4)) {
-      int point = count + scale;
-      return point > 0
-          ? text.substring(0, point) + "." + text.substring(point)
-          : "0." + "0".repeat(-point) + text;
+      insertZeros(0, Math.max(0, -exponent));
+      insertPoint(count + scale);
+      return start + count;
     }
-    String tail = count > 1 ? "." + text.substring(1) : "";
-    return text.charAt(0) + tail + "e" + (exponent < 0 ? "-" : "+") + Math.abs(exponent);
+    if (count > 1) {
+      insertPoint(1);
+    }
+    text[start + count] = 'e';
+    text[start + count + 1] = (byte) (exponent < 0 ? '-' : '+');
+    return Numbers.writeLong(Math.abs(exponent), text, start + count + 2);
+  }
+
+  private void insertZeros(int index, int zeros) {
+    if (zeros > 0) {
+      System.arraycopy(text, start + index, text, start + index + zeros, count - index);
+      Arrays.fill(text, start + index, start + index + zeros, (byte) '0');
+      count += zeros;
+    }
+  }
+
+  private void insertPoint(int index) {
+    System.arraycopy(text, start + index, text, start + index + 1, count - index);
+    text[start + index] = '.';
+    count++;
   }
 }

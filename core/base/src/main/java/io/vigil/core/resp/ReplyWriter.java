@@ -1,6 +1,7 @@
 package io.vigil.core.resp;
 
 import io.vigil.core.base.Ascii;
+import io.vigil.core.base.BriefDouble;
 import io.vigil.core.base.Numbers;
 import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.base.PlainDouble;
@@ -302,28 +303,40 @@ public final class ReplyWriter {
       return;
     }
     byte[] array = output.reserve(HEADER_BYTES + PlainDouble.MAX_CHARS);
-    int at = output.tailPosition();
-    if (protocol != 2) {
-      array[at] = ',';
-      output.advanceTo(end(array, PlainDouble.write(value, array, at + 1)));
-      return;
-    }
-    int from = at + "$10\r\n".length();
-    int length = PlainDouble.write(value, array, from) - from;
-    at = header('$', length, array, at);
-    if (at < from) {
-      System.arraycopy(array, from, array, at, length);
-    }
-    output.advanceTo(end(array, at + length));
+    frameDouble(array, PlainDouble.write(value, array, doubleStart()));
   }
 
   /** A double in the format of that version. */
   public void doubleValue(double value, RedisVersion version) {
     if (version == RedisVersion.V7 || (value == (long) value && PlainDouble.isPlain(value))) {
       doubleValue(value);
-    } else {
+    } else if (value == Math.rint(value) || Double.isNaN(value)) {
       doubleText(version.doubleText(value));
+    } else {
+      byte[] array = output.reserve(HEADER_BYTES + BriefDouble.MAX_CHARS);
+      frameDouble(array, BriefDouble.write(value, array, doubleStart()));
     }
+  }
+
+  /** Where the text of a double is written, before its length is known. */
+  private int doubleStart() {
+    return output.tailPosition() + (protocol == 2 ? "$10\r\n".length() : 1);
+  }
+
+  private void frameDouble(byte[] array, int textEnd) {
+    int from = doubleStart();
+    int at = output.tailPosition();
+    if (protocol != 2) {
+      array[at] = ',';
+      output.advanceTo(end(array, textEnd));
+      return;
+    }
+    int length = textEnd - from;
+    at = header('$', length, array, at);
+    if (at < from) {
+      System.arraycopy(array, from, array, at, length);
+    }
+    output.advanceTo(end(array, at + length));
   }
 
   /** A number of type double that has been printed already. */

@@ -73,7 +73,7 @@ public class Invocation extends CommandContext {
 
   /** Replies with a double as that version spells it. */
   public final void replyDouble(double value) {
-    reply.doubleText(redisVersion().doubleText(value));
+    reply.doubleValue(value, redisVersion());
   }
 
   /** Where the reply goes. */

@@ -48,7 +48,7 @@ enum RespForm {
         if (value.isLong()) {
           reply.integer(value.integer());
         } else {
-          reply.doubleText(RedisVersion.V8.doubleText(value.real()));
+          reply.doubleValue(value.real(), RedisVersion.V8);
         }
       }
       case STRING -> writeString(value, reply);

@@ -63,7 +63,7 @@ final class SampleText {
       if (reply.protocol() == 2) {
         reply.simple(format(value));
       } else {
-        reply.doubleText(RedisVersion.V8.doubleText(value));
+        reply.doubleValue(value, RedisVersion.V8);
       }
     }
   }

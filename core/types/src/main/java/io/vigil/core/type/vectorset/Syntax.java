@@ -74,7 +74,7 @@ final class Syntax {
 
   /** With the digits of Redis 8, whichever version the server reports. */
   static void replyDouble(ReplyWriter reply, double value) {
-    reply.doubleText(RedisVersion.V8.doubleText(value));
+    reply.doubleValue(value, RedisVersion.V8);
   }
 
   boolean hasMore() {
