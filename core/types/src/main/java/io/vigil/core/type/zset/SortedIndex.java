@@ -112,6 +112,10 @@ public final class SortedIndex {
     return node + HEADER_BYTES + (long) index * entryBytes(level(node));
   }
 
+  private static long innerEntry(long node, int index) {
+    return node + HEADER_BYTES + (long) index * INNER_ENTRY_BYTES;
+  }
+
   private double scoreAt(long entry) {
     return Double.longBitsToDouble(pages.getLong(entry));
   }
@@ -223,13 +227,29 @@ public final class SortedIndex {
     return members.compare(elementAt(entry), member, offset, length);
   }
 
-  /** How many entries of a node are below a key. */
-  private int below(long node, double score, byte[] member, int offset, int length) {
+  /**
+   * How many entries of a leaf are below a key.
+   *
+   * @param element the key's address if it may be in the leaf, or 0. Among equal scores, that is
+   *     found without reading any member.
+   */
+  private int below(long leaf, double score, byte[] member, int offset, int length, long element) {
+    long first = leaf + HEADER_BYTES;
+    long sought = element;
     int low = 0;
-    int high = entries(node);
+    int high = entries(leaf);
     while (low < high) {
       int middle = (low + high) >>> 1;
-      if (compare(entry(node, middle), score, member, offset, length) < 0) {
+      long entry = first + (long) middle * LEAF_ENTRY_BYTES;
+      if (sought != 0 && scoreAt(entry) == score) {
+        for (int i = low; i < high; i++) {
+          if (elementAt(first + (long) i * LEAF_ENTRY_BYTES) == sought) {
+            return i;
+          }
+        }
+        sought = 0; // It has moved.
+      }
+      if (compare(entry, score, member, offset, length) < 0) {
         low = middle + 1;
       } else {
         high = middle;
@@ -244,7 +264,7 @@ public final class SortedIndex {
     int high = entries(node);
     while (high - low > 1) {
       int middle = (low + high) >>> 1;
-      if (compare(entry(node, middle), score, member, offset, length) <= 0) {
+      if (compare(innerEntry(node, middle), score, member, offset, length) <= 0) {
         low = middle;
       } else {
         high = middle;
@@ -254,7 +274,7 @@ public final class SortedIndex {
   }
 
   /** The rank of an element that is there. */
-  public long rank(double score, byte[] member, int offset, int length) {
+  public long rank(double score, byte[] member, int offset, int length, long element) {
     long rank = 0;
     long node = root;
     while (level(node) > 0) {
@@ -262,13 +282,13 @@ public final class SortedIndex {
       rank += countBefore(node, child);
       node = childAt(entry(node, child));
     }
-    return rank + below(node, score, member, offset, length);
+    return rank + below(node, score, member, offset, length, element);
   }
 
   private long countBefore(long node, int index) {
     long sum = 0;
     for (int i = 0; i < index; i++) {
-      sum += countAt(entry(node, i));
+      sum += countAt(innerEntry(node, i));
     }
     return sum;
   }
@@ -321,8 +341,8 @@ public final class SortedIndex {
       depth = 0;
       while (level(node) > 0) {
         int child = 0;
-        while (left >= countAt(entry(node, child))) {
-          left -= countAt(entry(node, child));
+        while (left >= countAt(innerEntry(node, child))) {
+          left -= countAt(innerEntry(node, child));
           child++;
         }
         push(node, child);
@@ -333,7 +353,7 @@ public final class SortedIndex {
     }
 
     /** Goes to an element that must be there. */
-    private void seek(double score, byte[] member, int offset, int length) {
+    private void seek(double score, byte[] member, int offset, int length, long element) {
       long node = root;
       depth = 0;
       while (level(node) > 0) {
@@ -342,9 +362,10 @@ public final class SortedIndex {
         node = childAt(entry(node, child));
       }
       nodes[depth] = node;
-      indices[depth] = below(node, score, member, offset, length);
+      indices[depth] = below(node, score, member, offset, length, element);
       boolean found =
-          indices[depth] < entries(node) && compare(place(), score, member, offset, length) == 0;
+          indices[depth] < entries(node)
+              && (element() == element || compare(place(), score, member, offset, length) == 0);
       Invariant.check(found, "element missing in the order of a sorted set");
     }
 
@@ -443,7 +464,7 @@ public final class SortedIndex {
       }
       node = enter(node, child);
     }
-    add(node, below(node, score, member, offset, length), score, element);
+    add(node, below(node, score, member, offset, length, 0), score, element);
   }
 
   /** Adds an element above all others. */
@@ -530,7 +551,7 @@ public final class SortedIndex {
 
   /** Looks for an element that must be there; {@link #replaceFound} then is about it. */
   public void find(double score, byte[] member, int offset, int length) {
-    path.seek(score, member, offset, length);
+    path.seek(score, member, offset, length, 0);
   }
 
   /** The element found last lies elsewhere from now on. */
@@ -541,7 +562,7 @@ public final class SortedIndex {
   /** Gives an element another score, and the address that it has from now on. */
   public void change(
       double score, byte[] member, int offset, int length, double newScore, long element) {
-    path.seek(score, member, offset, length);
+    path.seek(score, member, offset, length, element);
     int index = path.indices[path.depth];
     long leaf = path.nodes[path.depth];
     boolean stays =
@@ -560,8 +581,8 @@ public final class SortedIndex {
   // ---- Removing ----
 
   /** Removes an element that must be there. */
-  public void remove(double score, byte[] member, int offset, int length) {
-    path.seek(score, member, offset, length);
+  public void remove(double score, byte[] member, int offset, int length, long element) {
+    path.seek(score, member, offset, length, element);
     removeFound();
   }
 

@@ -82,7 +82,7 @@ final class SortedTable extends ElementTable {
 
   /** The rank of an element. */
   long rank(long element, byte[] member, int offset, int length) {
-    return order.rank(score(element), member, offset, length);
+    return order.rank(score(element), member, offset, length, element);
   }
 
   /** From the highest to the lowest, as Redis writes sorted sets down. */
@@ -129,7 +129,7 @@ final class SortedTable extends ElementTable {
     if (element == 0) {
       return false;
     }
-    order.remove(score(element), member, offset, length);
+    order.remove(score(element), member, offset, length, element);
     return super.remove(member, offset, length);
   }
 

@@ -64,7 +64,7 @@ class SortedIndexTest {
   }
 
   private void remove(Element element) {
-    index.remove(element.score, element.bytes(), 0, element.bytes().length);
+    index.remove(element.score, element.bytes(), 0, element.bytes().length, addresses.get(element));
     forget(element);
   }
 
@@ -153,7 +153,10 @@ class SortedIndexTest {
   private void checkRanks(Rng rng, Element element) {
     byte[] member = element.bytes();
     int rank = twin.headSet(element).size();
-    assertThat(index.rank(element.score, member, 0, member.length)).isEqualTo(rank);
+    // The second address is that of an element that has moved.
+    for (long address : List.of(addresses.get(element), nextAddress)) {
+      assertThat(index.rank(element.score, member, 0, member.length, address)).isEqualTo(rank);
+    }
     assertThat(byAddress.get(index.cursor(rank).element())).isEqualTo(element);
     double score = element.score + rng.nextInt(3) - 1;
     assertThat(index.rankOf((each, address) -> each < score))
