@@ -15,10 +15,10 @@ public final class ScriptWrapper {
 
   private ScriptWrapper() {}
 
-  /** True if {@code eval} is such a script, whose one command did not fail on the primary. */
-  public static boolean isWrapper(Arguments eval) {
-    return Arrays.equals(
-        eval.array(1), eval.offset(1), eval.offset(1) + eval.length(1), SCRIPT, 0, SCRIPT.length);
+  private static boolean isWrapper(Arguments eval) {
+    int from = eval.offset(1);
+    return eval.is(2, "1")
+        && Arrays.equals(eval.array(1), from, from + eval.length(1), SCRIPT, 0, SCRIPT.length);
   }
 
   /** The command in such a script, as a view; any other effect is returned as it is. */
@@ -27,6 +27,7 @@ public final class ScriptWrapper {
       return effect;
     }
     Arguments command = new Arguments();
+    command.immutable(effect.isImmutable());
     for (int i = WRAPPER_WORDS; i < effect.count(); i++) {
       command.add(effect.array(i), effect.offset(i), effect.length(i));
     }

@@ -114,15 +114,6 @@ final class CommandCalls {
 
   /** Runs a command; null when it ran, else why it was refused, or has no reply. */
   String call(ScriptRun run, Arguments words) {
-    String refusal = attempt(run, words);
-    // Other scripts come verbatim from an old primary, where the same call failed too.
-    if (run.replicatesOneCommand() && (refusal != null || hasFailed())) {
-      run.caller().fail("a command inside EVAL failed");
-    }
-    return refusal;
-  }
-
-  private String attempt(ScriptRun run, Arguments words) {
     Command command = find(words);
     String refusal = judge(run, command, words);
     if (refusal != null) {

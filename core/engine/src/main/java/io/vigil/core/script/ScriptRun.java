@@ -4,7 +4,6 @@ import io.vigil.core.base.Arguments;
 import io.vigil.core.base.Ascii;
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.OutputBuffer;
-import io.vigil.core.base.ScriptWrapper;
 import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.command.data.LongCommands;
 import io.vigil.core.command.data.Recipients;
@@ -57,7 +56,6 @@ final class ScriptRun implements LongCommands.Work {
   private final Session caller;
   private final Command command;
   private final Arguments commandWords;
-  private final boolean replicatesOneCommand;
   private final Origin origin;
   private final boolean outOfMemory;
   private final ScriptSlots slots;
@@ -98,8 +96,6 @@ final class ScriptRun implements LongCommands.Work {
     // Only a client that is told of changes needs them later, when the burst they lie in may be
     // gone.
     this.commandWords = caller.cacheMode() == null ? null : invocation.arguments().retain();
-    this.replicatesOneCommand =
-        caller.isPrimary() && ScriptWrapper.isWrapper(invocation.arguments());
     this.origin = invocation.origin().mustObey() ? invocation.origin() : Origin.SCRIPT;
     this.outOfMemory = outOfMemory;
     this.slots = slots;
@@ -151,10 +147,6 @@ final class ScriptRun implements LongCommands.Work {
 
   Origin origin() {
     return origin;
-  }
-
-  boolean replicatesOneCommand() {
-    return replicatesOneCommand;
   }
 
   boolean mustObey() {

@@ -482,7 +482,7 @@ class ReplicaSideTest extends PlayedPrimary {
                 + TestClient.encode("REPLCONF", "GETACK", "*"));
     assertThat(lastLink().takeText()).isEmpty();
     assertThat(tester.text("INFO", "replication"))
-        .contains("vigil_sync_error:a command inside EVAL failed");
+        .contains("vigil_sync_error:hpersist failed with WRONGTYPE");
   }
 
   @Test

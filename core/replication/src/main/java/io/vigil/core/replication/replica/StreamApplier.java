@@ -4,6 +4,7 @@ import io.vigil.core.base.Arguments;
 import io.vigil.core.base.BlockPool;
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.OutputBuffer;
+import io.vigil.core.base.ScriptWrapper;
 import io.vigil.core.command.common.Invocation;
 import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.resp.RequestIndex;
@@ -81,7 +82,7 @@ final class StreamApplier {
               && session.inTransaction()
               && parser.giveUpArray();
       arguments.immutable(shared);
-      side.runner.run(session, arguments);
+      side.runner.run(session, ScriptWrapper.unwrap(arguments));
       if (session.hasFailed()) {
         side.holdsPartialWrite =
             arguments.is(0, "EXEC") || session.failure().equals(Invocation.UNEXPECTED_FAILURE);

@@ -221,6 +221,9 @@ final class Deliveries {
 
   /** Propagates what is known of a pending entry. */
   private void propagate(StreamId id, byte[] holder, long deliveredAtMs, long deliveries) {
+    if (!call.keepsEffects()) {
+      return;
+    }
     call.alsoPropagate(
         XCLAIM,
         key,
