@@ -88,13 +88,20 @@ public final class InfoRegistry {
    * everything} in any case. Unknown names add nothing.
    */
   public String render(List<String> names) {
+    InfoText out = new InfoText();
+    write(names, out);
+    return out.toString();
+  }
+
+  /** The same, in place of what {@code out} has held. */
+  public void write(List<String> names, InfoText out) {
     Set<String> asked = new TreeSet<>();
     for (String name : names) {
       asked.add(name.toLowerCase(Locale.ROOT));
     }
     boolean all = asked.contains("all") || asked.contains("everything");
     boolean usual = names.isEmpty() || asked.contains("default");
-    InfoText out = new InfoText();
+    out.clear();
     sections.forEach(
         (name, section) -> {
           boolean modules = name.equals("modules") && asked.contains("module_list");
@@ -103,6 +110,5 @@ public final class InfoRegistry {
             section.writers().forEach(writer -> writer.write(out));
           }
         });
-    return out.toString();
   }
 }

@@ -6,13 +6,17 @@ import java.util.Arrays;
 
 /** The text of INFO under way: one {@code name:value} per line. */
 public final class InfoText {
-  private byte[] text = new byte[8192];
+  private static final int KEPT_BYTES = 16 * 1024;
+
+  private byte[] text = new byte[KEPT_BYTES];
   private int length;
 
   public void field(String name, String value) {
     String shown = String.valueOf(value);
     begin(name, shown.length());
-    append(shown.replace('\r', ' ').replace('\n', ' ')); // A name from a file may have them.
+    boolean isOneLine = shown.indexOf('\r') < 0 && shown.indexOf('\n') < 0;
+    // A name from a file may have line breaks.
+    append(isOneLine ? shown : shown.replace('\r', ' ').replace('\n', ' '));
     endLine();
   }
 
@@ -20,6 +24,12 @@ public final class InfoText {
     begin(name, Numbers.MAX_LONG_CHARS);
     length = Numbers.writeLong(value, text, length);
     endLine();
+  }
+
+  /** Begins a new text in the same array, unless that has had to grow. */
+  void clear() {
+    text = text.length > KEPT_BYTES ? new byte[KEPT_BYTES] : text;
+    length = 0;
   }
 
   void title(String title) {
@@ -54,6 +64,15 @@ public final class InfoText {
   private void endLine() {
     text[length++] = '\r';
     text[length++] = '\n';
+  }
+
+  /** The array whose first {@link #length} bytes are the text. */
+  public byte[] array() {
+    return text;
+  }
+
+  public int length() {
+    return length;
   }
 
   @Override

@@ -33,6 +33,9 @@ public final class StepTimes {
   private final long[] longestNanos = new long[histograms.length];
   private final long[] aboveMillisecond = new long[histograms.length];
 
+  /** Each field's value, until the next step of its kind. */
+  private final String[] summaries = new String[histograms.length];
+
   /** A step of {@code kind} kept the core for {@code nanos}. */
   public void add(Kind kind, long nanos) {
     int index = kind.ordinal();
@@ -40,6 +43,7 @@ public final class StepTimes {
       histograms[index] = new LatencyHistogram();
     }
     histograms[index].record(nanos);
+    summaries[index] = null;
     longestNanos[index] = Math.max(longestNanos[index], nanos);
     if (nanos > MILLISECOND_NANOS) {
       aboveMillisecond[index]++;
@@ -50,6 +54,7 @@ public final class StepTimes {
   public void reset() {
     for (int i = 0; i < histograms.length; i++) {
       histograms[i] = null;
+      summaries[i] = null;
       longestNanos[i] = 0;
       aboveMillisecond[i] = 0;
     }
@@ -59,24 +64,19 @@ public final class StepTimes {
   public void write(InfoText out) {
     for (Kind kind : Kind.values()) {
       int index = kind.ordinal();
-      LatencyHistogram histogram = histograms[index];
-      if (histogram != null) {
-        out.field(
-            "vigil_step_" + kind.name().toLowerCase(Locale.ROOT),
-            "count="
-                + histogram.total()
-                + ",p50="
-                + micros(histogram.percentile(50))
-                + ",p99="
-                + micros(histogram.percentile(99))
-                + ",p99.9="
-                + micros(histogram.percentile(99.9))
-                + ",max="
-                + micros(longestNanos[index])
-                + ",above_1ms="
-                + aboveMillisecond[index]);
+      if (histograms[index] != null) {
+        summaries[index] = summaries[index] == null ? summary(index) : summaries[index];
+        out.field("vigil_step_" + kind.name().toLowerCase(Locale.ROOT), summaries[index]);
       }
     }
+  }
+
+  private String summary(int index) {
+    LatencyHistogram histogram = histograms[index];
+    return ("count=" + histogram.total() + ",p50=" + micros(histogram.percentile(50)))
+        + (",p99=" + micros(histogram.percentile(99)))
+        + (",p99.9=" + micros(histogram.percentile(99.9)))
+        + (",max=" + micros(longestNanos[index]) + ",above_1ms=" + aboveMillisecond[index]);
   }
 
   private static String micros(long nanos) {

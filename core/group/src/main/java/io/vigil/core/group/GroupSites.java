@@ -1,6 +1,7 @@
 package io.vigil.core.group;
 
 import io.vigil.core.base.Address;
+import io.vigil.core.base.Numbers;
 import io.vigil.core.consensus.LogPosition;
 import io.vigil.core.consensus.Objection;
 import io.vigil.core.consensus.Sites;
@@ -307,7 +308,7 @@ public final class GroupSites {
   }
 
   static String seconds(long ms) {
-    return String.format(Locale.ROOT, "%.3f", ms / 1000.0);
+    return Numbers.fixed(ms / 1000.0, 3);
   }
 
   Sites stored() {

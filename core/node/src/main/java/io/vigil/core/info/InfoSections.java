@@ -10,6 +10,7 @@ import io.vigil.core.observe.InfoRegistry;
 import io.vigil.core.observe.InfoText;
 import io.vigil.core.observe.LatencyHistogram;
 import io.vigil.core.observe.Observations;
+import io.vigil.core.replication.InfoLines;
 import io.vigil.core.role.ReplicationInfo;
 import io.vigil.core.spec.BundledModule;
 import io.vigil.core.spec.Command;
@@ -40,7 +41,7 @@ public record InfoSections(Services services, Observations observed, Keyspace ke
     info.section("memory", memory::write);
     info.section("persistence", persistence::write);
     info.section("stats", stats::write);
-    info.section("replication", out -> replication.write(out::field));
+    info.section("replication", out -> replication.write(InfoLines.into(out)));
     info.section("cpu", process::cpu);
     info.section("modules", InfoSections::modules);
     info.section("commandstats", this::commands);

@@ -26,6 +26,7 @@ import io.vigil.core.observe.InfoFields;
 import io.vigil.core.persist.store.DataSet;
 import io.vigil.core.persist.store.SaveTurn;
 import io.vigil.core.relay.Greeting;
+import io.vigil.core.replication.InfoLines;
 import io.vigil.core.role.ConsensusLog;
 import io.vigil.core.role.Fitness;
 import io.vigil.core.router.KnownShard;
@@ -124,8 +125,8 @@ class GroupMode extends NodeMode implements GroupActivity.Probes {
             node.services, group, node.replication, node.keyspace, node.eviction, node.propagation);
     install(forwarding, null);
     node.sessions.reserveFor(new ReserveRules(node.services.table()));
-    node.observed.info.section("replication", out -> group.writeInfo(out::field));
-    node.observed.info.section("clients", out -> forwarding.writeInfo(out::field));
+    node.observed.info.section("replication", out -> group.writeInfo(InfoLines.into(out)));
+    node.observed.info.section("clients", out -> forwarding.writeInfo(InfoLines.into(out)));
     forwarding.addStatistics(node.observed);
     node.replication.keepAcrossRoles(
         session -> Forwarding.outlivesRole(session) || SentinelFacade.isDiscovery(session));

@@ -56,6 +56,7 @@ import io.vigil.core.propagation.KeyspaceEvents;
 import io.vigil.core.propagation.Propagation;
 import io.vigil.core.propagation.ReplicationStream;
 import io.vigil.core.pubsub.PubSub;
+import io.vigil.core.replication.InfoLines;
 import io.vigil.core.replication.primary.PrimarySide;
 import io.vigil.core.replication.replica.DataFileHead;
 import io.vigil.core.replication.replica.Lineage;
@@ -455,9 +456,9 @@ public final class Node {
     effects.gate(replication.gate);
     mode.bind(new ConsensusLog(replication, settings.requirePass::orNull));
     if (shared != null) {
-      observed.info.section("replication", out -> shared.writeInfo(out::field));
+      observed.info.section("replication", out -> shared.writeInfo(InfoLines.into(out)));
     } else {
-      observed.info.section("replication", out -> importEntry.writeInfo(out::field));
+      observed.info.section("replication", out -> importEntry.writeInfo(InfoLines.into(out)));
     }
     Lineage lineage = replication.lineage;
     lineage.managers(

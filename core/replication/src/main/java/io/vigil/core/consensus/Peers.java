@@ -524,7 +524,16 @@ final class Peers {
   }
 
   boolean any(Predicate<Status> condition) {
-    return members().stream().anyMatch(peer -> condition.test(peer.status));
+    for (Peer peer : peers.values()) {
+      // This node's own status is the costly part, so it comes last.
+      if (peer.hasReplied()
+          && peer.status != null
+          && condition.test(peer.status)
+          && isMember(peer, node.status())) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** The addresses from which no node that could belong to this group has replied lately. */

@@ -1,5 +1,7 @@
 package io.vigil.core.replication;
 
+import io.vigil.core.observe.InfoText;
+
 /** Takes one line of INFO. */
 @FunctionalInterface
 public interface InfoLines {
@@ -7,5 +9,20 @@ public interface InfoLines {
 
   default void field(String name, long value) {
     field(name, Long.toString(value));
+  }
+
+  /** Unlike a method reference, this passes numbers on as numbers. */
+  static InfoLines into(InfoText text) {
+    return new InfoLines() {
+      @Override
+      public void field(String name, String value) {
+        text.field(name, value);
+      }
+
+      @Override
+      public void field(String name, long value) {
+        text.field(name, value);
+      }
+    };
   }
 }

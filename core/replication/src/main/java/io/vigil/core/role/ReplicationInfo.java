@@ -8,7 +8,6 @@ import io.vigil.core.replication.primary.PrimarySide;
 import io.vigil.core.replication.primary.Replica;
 import io.vigil.core.replication.replica.LinkInfo;
 import java.util.List;
-import java.util.Locale;
 
 /** The replication section of INFO, with the fields of Redis 7.0.15 in its order. */
 public final class ReplicationInfo {
@@ -52,14 +51,9 @@ public final class ReplicationInfo {
     for (Replica each : replicas) {
       out.field(
           "slave" + number++,
-          String.format(
-              Locale.ROOT,
-              "ip=%s,port=%d,state=%s,offset=%d,lag=%d",
-              each.address(),
-              each.listeningPort(),
-              each.stateName(),
-              each.acknowledgedOffset(),
-              primary.lagSeconds(each)));
+          ("ip=" + each.address() + ",port=" + each.listeningPort())
+              + (",state=" + each.stateName() + ",offset=" + each.acknowledgedOffset())
+              + (",lag=" + primary.lagSeconds(each)));
     }
     ReplicationStream stream = primary.stream();
     out.field("master_failover_state", node.handOver.stateName());

@@ -8,6 +8,7 @@ import static io.vigil.core.spec.CommandFlag.STALE;
 import static io.vigil.core.spec.CommandFlag.TELLS_OF_INPUT;
 import static io.vigil.core.spec.CommandSpec.command;
 
+import io.vigil.core.observe.InfoText;
 import io.vigil.core.observe.Observations;
 import io.vigil.core.spec.AclCategory;
 import io.vigil.core.spec.CommandGroup;
@@ -21,18 +22,21 @@ import java.util.Objects;
 public final class StatusCommands {
   private final Observations observed;
 
+  /** Monitors ask often, so the text is built in one array. */
+  private final InfoText text = new InfoText();
+
   public StatusCommands(Observations observed) {
     this.observed = observed;
   }
 
   /** INFO. */
   public CommandSpec info() {
-    return infoDeclaration().handler((Invocation in) -> in.reply().verbatim("txt", rendered(in)));
+    return infoDeclaration().handler((Invocation in) -> reply(in, in.reply().protocol() != 2));
   }
 
   /** INFO as a Sentinel answers it: a plain string in either version of the protocol. */
   public CommandSpec sentinelInfo() {
-    return infoDeclaration().handler((Invocation in) -> in.reply().bulk(rendered(in)));
+    return infoDeclaration().handler((Invocation in) -> reply(in, false));
   }
 
   private static CommandSpec.Builder infoDeclaration() {
@@ -50,16 +54,24 @@ public final class StatusCommands {
         .complexity("O(1)");
   }
 
-  private String rendered(Invocation in) {
+  private void reply(Invocation in, boolean verbatim) {
     List<String> sections = in.texts(1);
     if (sections.stream()
         .anyMatch(each -> each.equalsIgnoreCase("all") || each.equalsIgnoreCase("everything"))) {
       Objects.requireNonNullElse(in.session().client(), in.session()).collectsMetrics(true);
     }
-    String text = observed.info.render(sections);
-    return in.session().isClusterClient()
-        ? text.replace("_mode:standalone\r", "_mode:cluster\r")
-            .replace("\ncluster_enabled:0", "\ncluster_enabled:1")
-        : text;
+    observed.info.write(sections, text);
+    if (!verbatim && !in.session().isClusterClient()) {
+      in.reply().bulk(text.array(), 0, text.length());
+      return;
+    }
+    String shown = text.toString();
+    if (in.session().isClusterClient()) {
+      shown =
+          shown
+              .replace("_mode:standalone\r", "_mode:cluster\r")
+              .replace("\ncluster_enabled:0", "\ncluster_enabled:1");
+    }
+    in.reply().verbatim("txt", shown);
   }
 }
