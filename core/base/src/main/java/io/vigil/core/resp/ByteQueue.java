@@ -87,7 +87,8 @@ public final class ByteQueue {
     }
   }
 
-  private void reserve(int length) {
+  /** Makes room for so many more bytes. */
+  public void reserve(int length) {
     if (bytes.length - tail >= length) {
       return;
     }

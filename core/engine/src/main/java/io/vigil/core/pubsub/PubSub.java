@@ -1,5 +1,6 @@
 package io.vigil.core.pubsub;
 
+import io.vigil.core.base.Arguments;
 import io.vigil.core.base.ByteString;
 import io.vigil.core.base.Glob;
 import io.vigil.core.base.SharedBytes;
@@ -113,12 +114,12 @@ public final class PubSub {
     relay = value;
   }
 
-  /** Hands a message to the other nodes of the cluster; false where there is none. */
-  public boolean relay(ByteString channel, byte[] message, boolean toShard) {
+  /** Hands a command's message to the other nodes of the cluster; false where there is none. */
+  public boolean relay(ByteString channel, Arguments command, boolean toShard) {
     if (relay == null) {
       return false;
     }
-    relay.publish(channel.array(), message, toShard);
+    relay.publish(channel.array(), command.copy(2), toShard);
     return true;
   }
 

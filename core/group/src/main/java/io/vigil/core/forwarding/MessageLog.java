@@ -118,6 +118,7 @@ final class MessageLog {
     }
     if (segments.isEmpty() || segments.getLast().bytes.size() + length > SEGMENT_BYTES) {
       segments.add(new Segment());
+      segments.getLast().bytes.reserve(segments.size() > 1 ? SEGMENT_BYTES : 0);
     }
     Segment last = segments.getLast();
     last.bytes.number(offset).number(number).number(toShard ? 1 : 0).bytes(channel).number(length);

@@ -175,7 +175,7 @@ public final class PubSubCommands {
   private static void passOn(Invocation in, ByteString channel, boolean toShard) {
     // A Sentinel publishes even during a pause, in which the stream must not move.
     boolean local = in.session().isSentinel() && in.services().sessions().pause().isActive();
-    if (!in.services().pubSub().relay(channel, in.arguments().copy(2), toShard) && !local) {
+    if (!in.services().pubSub().relay(channel, in.arguments(), toShard) && !local) {
       in.propagateToReplicas();
     }
   }

@@ -58,6 +58,17 @@ class JsonCommandsTest {
     return new String(text.getBytes(UTF_8), ISO_8859_1);
   }
 
+  @Test
+  void aCharacterIsEscapedAtEveryPlaceOfALongString() {
+    for (String escape : List.of("\\\"", "\\\\", "\\n", "\\u0000", "\\u001f")) {
+      for (int before = 0; before <= 24; before++) {
+        String text = '"' + " ".repeat(before) + escape + "]".repeat(24 - before) + '"';
+        set(text);
+        assertThat(get("$")).isEqualTo("[" + text + "]");
+      }
+    }
+  }
+
   // ---- Differences from RedisJSON
 
   @Test

@@ -61,6 +61,26 @@ final class Ranking {
         : documents.compareKeys(one.document, other.document) < 0;
   }
 
+  /** Compares places of the heap. Most pairs differ in their numbers, and need no objects. */
+  private boolean precedes(int one, int other) {
+    return words[2 * one] != words[2 * other]
+        ? words[2 * one] < words[2 * other]
+        : precedes(get(one), get(other));
+  }
+
+  private void swap(int one, int other) {
+    for (int i = 0; i < 2; i++) {
+      long word = words[2 * one + i];
+      words[2 * one + i] = words[2 * other + i];
+      words[2 * other + i] = word;
+    }
+    if (texts != null) {
+      String text = texts[one];
+      texts[one] = texts[other];
+      texts[other] = text;
+    }
+  }
+
   private Hit get(int at) {
     long id = words[2 * at + 1];
     return new Hit(words[2 * at], texts == null ? null : texts[at], (int) id, (int) (id >>> 32));
@@ -92,11 +112,10 @@ final class Ranking {
       slice.hold(bytes(hit.text));
       texts = texts == null ? new String[words.length / 2] : texts;
     }
-    int at = size++;
-    for (; at > 0 && precedes(hit, get((at - 1) / 2)); at = (at - 1) / 2) {
-      set(at, get((at - 1) / 2));
+    set(size, hit);
+    for (int at = size++; at > 0 && precedes(at, (at - 1) / 2); at = (at - 1) / 2) {
+      swap(at, (at - 1) / 2);
     }
-    set(at, hit);
     if (size / 4 >= kept) {
       prune();
     }
@@ -108,18 +127,17 @@ final class Ranking {
       return null;
     }
     Hit first = get(0);
-    Hit last = get(--size);
+    swap(0, --size);
     int at = 0;
     for (int child = 1; child < size; child = 2 * at + 1) {
       slice.spend(1);
-      child += child + 1 < size && precedes(get(child + 1), get(child)) ? 1 : 0;
-      if (!precedes(get(child), last)) {
+      child += child + 1 < size && precedes(child + 1, child) ? 1 : 0;
+      if (!precedes(child, at)) {
         break;
       }
-      set(at, get(child));
+      swap(at, child);
       at = child;
     }
-    set(at, last);
     if (texts != null) {
       texts[size] = null;
       slice.hold(-bytes(first.text));

@@ -1,5 +1,8 @@
 package io.vigil.core.type.json;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.util.List;
 
 /** Prints values as JSON text. */
@@ -8,6 +11,10 @@ final class JsonPrinter {
   record Style(byte[] indent, byte[] newline, byte[] space) {
     static final Style COMPACT = new Style(new byte[0], new byte[0], new byte[0]);
   }
+
+  private static final VarHandle LONGS =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+  private static final long ONES = 0x0101010101010101L;
 
   private final Buffer out;
   private final Style style;
@@ -126,7 +133,11 @@ final class JsonPrinter {
 
   private void escaped(byte[] text, int from, int to) {
     int plain = from;
-    for (int at = from; at < to; at++) {
+    int at = from;
+    while (at <= to - Long.BYTES && !needsEscape((long) LONGS.get(text, at))) {
+      at += Long.BYTES;
+    }
+    for (; at < to; at++) {
       int c = text[at];
       if (c == '"' || c == '\\' || c >= 0 && c < ' ') {
         out.put(text, plain, at - plain);
@@ -135,6 +146,14 @@ final class JsonPrinter {
       }
     }
     out.put(text, plain, to - plain);
+  }
+
+  /** True if any of eight bytes is a quote, a backslash or a control character. */
+  private static boolean needsEscape(long bytes) {
+    long quotes = bytes ^ ONES * '"';
+    long backslashes = bytes ^ ONES * '\\';
+    long borrows = (bytes - ONES * ' ') | (quotes - ONES) | (backslashes - ONES);
+    return (borrows & ~bytes & ONES << 7) != 0;
   }
 
   private void escape(int c) {
