@@ -49,7 +49,7 @@ public final class LineHints {
   /** The same for ACL rules, of which a server writes all but the passwords. */
   public static boolean misleadsInRules(String rules) {
     return Stream.of(rules.split(" ", -1))
-        .filter(rule -> rule.startsWith(">"))
+        .filter(rule -> rule.startsWith(">") && rule.chars().anyMatch(c -> c >= 0x80))
         .anyMatch(
             rule ->
                 hasStrayCharacter(" " + rule.substring(1))

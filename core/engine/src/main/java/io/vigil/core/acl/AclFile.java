@@ -57,11 +57,10 @@ final class AclFile {
       if (!line.isEmpty() && (!line.startsWith("#") || line.contains("\ruser "))) {
         int before = errors.length();
         line(List.of(line.split(" ", -1)), path + ":" + (i + 1), i + 1);
-        String hint = LineHints.ofAclFile(line);
-        if (hint != null && errors.length() > before) {
-          errors.append(hint).append(' ');
-        } else if (hint != null && LineHints.misleadsInRules(line)) {
-          errors.append(path + ":" + (i + 1) + ": " + hint + " ");
+        boolean failed = errors.length() > before;
+        String hint = failed || LineHints.misleadsInRules(line) ? LineHints.ofAclFile(line) : null;
+        if (hint != null) {
+          errors.append(failed ? "" : path + ":" + (i + 1) + ": ").append(hint).append(' ');
         }
       }
     }

@@ -174,7 +174,7 @@ final class SharedCommands {
     }
     String name = in.text(2);
     in.redactFrom(2);
-    if (guardedUsers().contains(name) || isInUse(name)) {
+    if (isGuarded(name)) {
       List<String> rules = in.texts(3);
       keepNodesConnected(name, services.access().preview(name, rules));
     }
@@ -182,11 +182,9 @@ final class SharedCommands {
     state.changed(List.of(new SharedRecord(Kind.USER.entry(name), live.rulesOf(name))));
   }
 
-  /** The users on which the links of a self-managed group depend. */
-  private List<String> guardedUsers() {
-    return config.settings().vigilGroup.isSet()
-        ? List.of(state.keys.ownUser(), "default")
-        : List.of();
+  /** True for a user on which the links of a self-managed group depend. */
+  private boolean isGuarded(String name) {
+    return isInUse(name) || (config.settings().vigilGroup.isSet() && name.equals("default"));
   }
 
   /** A member that is down does not count, since it must not hold up a revocation. */
@@ -293,7 +291,9 @@ final class SharedCommands {
   private List<SharedRecord> checkedChanges(Map<String, String> users) {
     state.publish(List.of()); // A new group has no entries to compare the users with.
     List<SharedRecord> changes = state.loads.changesBy(users);
-    changes.forEach(each -> keepNodesConnected(Kind.USER.id(each.name()), userAfter(each)));
+    changes.stream()
+        .filter(each -> isGuarded(Kind.USER.id(each.name())))
+        .forEach(each -> keepNodesConnected(Kind.USER.id(each.name()), userAfter(each)));
     return changes;
   }
 
