@@ -44,7 +44,7 @@ final class Train {
   private static final int LOAD_ROUNDS = 4_000;
 
   /** Enough for what each commit runs to be compiled. */
-  private static final int GROUP_ROUNDS = 3_500;
+  private static final int GROUP_ROUNDS = 2_000;
 
   /** A word of a command, or one in quotes. */
   private static final Pattern WORD = Pattern.compile("\"([^\"]*)\"|\\S+");
@@ -52,6 +52,7 @@ final class Train {
   private final Path jars;
   private final Path data;
   private final int serverPort = freePort();
+  private final int proxyPort = freePort();
   private final List<Integer> groupPorts = List.of(freePort(), freePort(), freePort());
   private final List<Process> started = new CopyOnWriteArrayList<>();
   private boolean complete = true;
@@ -89,8 +90,9 @@ final class Train {
   private void run() throws Exception {
     // On all addresses, as servers are by default; protected mode lets only this machine in.
     Process server = startServer(jars, "server", "* -::*", serverPort);
+    Process proxy = startProxy();
     try {
-      trainGroup(server);
+      trainGroup(server, proxy);
       train(server);
       failOver();
     } catch (IOException e) {
@@ -99,13 +101,24 @@ final class Train {
     }
     server.destroy();
     end(server, "server");
+    end(proxy, "proxy");
+  }
+
+  private Process startProxy() throws IOException {
+    List<String> arguments = new ArrayList<>(List.of("proxy", "--port", "" + proxyPort, "--group"));
+    arguments.addAll(groupAddresses());
+    return start(jars, "proxy", "launch", arguments);
+  }
+
+  private List<String> groupAddresses() {
+    return groupPorts.stream().map(port -> "127.0.0.1:" + port).toList();
   }
 
   private void train(Process server) throws Exception {
     try (Socket client = connect(server, serverPort)) {
       end(start(jars, "cli", "vigil-cli", List.of("-p", "" + serverPort, "PING")), "cli");
       exercise(client);
-      load(serverPort, LOAD_ROUNDS);
+      load(serverPort, LOAD_ROUNDS * 3 / 4);
       send(client, "CONFIG SET appendonly yes", "PING");
       drain(client);
       load(serverPort, LOAD_ROUNDS / 4);
@@ -117,12 +130,12 @@ final class Train {
   }
 
   /**
-   * The server also runs the three nodes of a self-managed group. They form it, hand over, and
-   * replace a primary that has ended. A failure here must not cost the rest of the training.
+   * The server also runs the three nodes of a self-managed group. They form it, hand over, serve,
+   * and replace a primary that has ended. A failure here must not cost the rest of the training.
    */
-  private void trainGroup(Process server) throws Exception {
-    connect(server, serverPort).close();
-    try {
+  private void trainGroup(Process server, Process proxy) throws Exception {
+    try (Socket proxied = connect(proxy, proxyPort)) {
+      connect(server, serverPort).close();
       int primary = awaitGroupPrimary(server, 0, 3);
       // The writer stays connected while its node's role changes.
       try (Socket subscriber = connect(server, primary);
@@ -133,29 +146,38 @@ final class Train {
           boolean begun = ask(port, "SENTINEL FAILOVER mymaster").startsWith("+OK");
           send(writer, "INCR counter", "GET counter", "PING");
           drain(writer);
+          send(proxied, "INCR counter", "GET counter", "PING");
+          drain(proxied);
           primary = awaitGroupPrimary(server, begun ? primary : 0, 3);
         }
       }
       serveAsGroup(primary);
       ask(primary, "SHUTDOWN NOW NOSAVE");
-      ask(awaitGroupPrimary(server, primary, 2), "SHUTDOWN NOSAVE");
+      send(proxied, "INCR counter", "GET counter", "PING");
+      int successor = awaitGroupPrimary(server, primary, 2);
+      drain(proxied);
+      ask(successor, "SHUTDOWN NOSAVE");
     } catch (IOException e) {
       fail("the AOT cache lacks a group's failover", e);
     } finally {
+      proxy.destroy();
       for (int port : groupPorts) {
         ask(port, "SHUTDOWN NOW NOSAVE");
       }
     }
   }
 
-  /** What a small application sends, at both usual levels, directly and through a replica. */
+  /** What applications send, at both usual levels, and on each path to the primary. */
   private void serveAsGroup(int primary) throws IOException {
     int replica = groupPorts.get(groupPorts.getFirst() == primary ? 1 : 0);
     load(primary, load -> load.runSingly(GROUP_ROUNDS));
+    load(primary, LOAD_ROUNDS / 20);
     ask(primary, "CONFIG SET vigil-group-durability memory");
-    load(primary, load -> load.runSingly(GROUP_ROUNDS));
-    load(replica, load -> load.runSingly(GROUP_ROUNDS));
-    load(primary, LOAD_ROUNDS / 10);
+    for (int port : List.of(primary, replica, proxyPort)) {
+      load(port, load -> load.runSingly(GROUP_ROUNDS));
+      load(port, LOAD_ROUNDS / 15);
+      ask(port, "HELLO 3", "CLIENT SETINFO lib-name training", "SELECT 0", "INFO");
+    }
   }
 
   /** The port of a node other than {@code former} that writes with {@code online} voters. */
@@ -441,8 +463,7 @@ final class Train {
     builder.redirectOutput(folder.resolve(program + ".log").toFile());
     builder.environment().put("VIGIL_TRAIN", folder.resolve(program + ".aot").toString());
     if (program.equals("server")) {
-      List<String> group = groupPorts.stream().map(port -> "127.0.0.1:" + port).toList();
-      builder.environment().put("VIGIL_TRAIN_GROUP", String.join(" ", group));
+      builder.environment().put("VIGIL_TRAIN_GROUP", String.join(" ", groupAddresses()));
     }
     Process process = builder.start();
     started.add(process);

@@ -46,6 +46,7 @@ class ArchiveTest(InstallTest):
             for name in f"bin/vigil-{program}", f"bin/compat/redis-{program}", f"bin/compat/valkey-{program}":
                 loaded = [line for line in self.machine.run(name, "--version").splitlines() if "Main source" in line]
                 self.assertIn("shared objects file", loaded[0], name)
+        self.assertIn("ProxyMain source: shared objects file", self.machine.run("bin/vigil", "proxy", "--help"))
 
     def test_bad_input_names_the_remedy(self):
         self.assertRegex(self.machine.run("bin/vigil", "up", "--dir", "here", status=1), r"^.*Read-only.*--dir.\n$")

@@ -22,7 +22,7 @@ public final class SampleLoad implements AutoCloseable {
   private static final int CLIENTS = 8;
   private static final int KEYS = 20_000;
 
-  /** '#' becomes one of many numbers, '%' one of few, and '?' a value. */
+  /** '#' becomes one of many numbers, '%' one of few, '?' a value, and '@' a digest. */
   private static final List<String> COMMON =
       List.of(
           "SET cache:# ?",
@@ -36,6 +36,12 @@ public final class SampleLoad implements AutoCloseable {
           "SADD members member:#",
           "ZADD board % player:#");
 
+  private static final String LOCK =
+      "if(redis.call('EXISTS',KEYS[1])==0)then"
+          + "\tredis.call('SET',KEYS[1],1)redis.call('PEXPIRE',KEYS[1],ARGV[1])return(nil)end"
+          + "\treturn(redis.call('PTTL',KEYS[1]))";
+
+  /** ';' separates commands that are sent together. */
   private static final List<String> OTHER =
       List.of(
           "MGET cache:# cache:# cache:#",
@@ -57,6 +63,42 @@ public final class SampleLoad implements AutoCloseable {
           "XADD events MAXLEN ~ 1000 * job ?",
           "PUBLISH news ?",
           "PING",
+          "SETEX session:# 600 ?",
+          "SET session:# ? PX 600000",
+          "SETNX cache:# ?",
+          "GETEX session:# EX 600",
+          "GETDEL cache:#",
+          "MSET cache:# ? cache:# ?",
+          "INCRBY counter:# %",
+          "DECR counter:#",
+          "SETBIT seen:% # 1",
+          "UNLINK recent:#",
+          "PEXPIRE user:# 600000",
+          "TTL session:#",
+          "TYPE user:#",
+          "HSET user:# name ? visits #",
+          "HMGET user:# name visits",
+          "HDEL users user:#",
+          "HSET token:% field:% ?;HEXPIRE token:% 600 FIELDS 1 field:%",
+          "LPUSH latest:% ?;LTRIM latest:% 0 19;LRANGE latest:% 0 -1",
+          "RPUSH jobs ?;LMOVE jobs active LEFT RIGHT;BLPOP active 1",
+          "LLEN queue",
+          "SREM members member:#",
+          "SMEMBERS tags:#",
+          "sadd followers:# #",
+          "sadd online:% #",
+          "get lock:%",
+          "ZINCRBY board 1 player:#",
+          "ZSCORE board player:#",
+          "ZREVRANGE board 0 9",
+          "ZRANGEBYSCORE board % +inf LIMIT 0 5",
+          "ZREMRANGEBYSCORE window:# 0 #",
+          "XREVRANGE events + - COUNT 5",
+          "XADD tasks MAXLEN 100 * job ?;XREADGROUP GROUP workers one COUNT 1 STREAMS tasks >"
+              + ";XACK tasks workers #-0",
+          "PFADD visitors:% #",
+          "WATCH user:#;MULTI;HINCRBY user:# logins 1;PEXPIRE user:# 600000;EXEC",
+          "EVALSHA @ 1 lock:# 1000",
           "MULTI;INCR counter:#;EXPIRE counter:# 600;EXEC",
           "EVAL return(redis.call('HSET',KEYS[1],'job',cjson.encode({tonumber(ARGV[1])+%})))"
               + " 1 user:# #");
@@ -65,6 +107,7 @@ public final class SampleLoad implements AutoCloseable {
   private final List<InputStream> replies = new ArrayList<>();
   private final Random random = new Random(1);
   private final SocketAddress server;
+  private String lockDigest;
 
   public SampleLoad(SocketAddress server) {
     this.server = server;
@@ -75,15 +118,26 @@ public final class SampleLoad implements AutoCloseable {
       clients.add(SocketChannel.open(server));
       replies.add(new BufferedInputStream(Channels.newInputStream(clients.getLast())));
     }
+    InputStream in = replies.getFirst();
+    skip(in, send(clients.getFirst(), "DEL tasks;XGROUP CREATE tasks workers 0 MKSTREAM", 1));
+    send(clients.getFirst(), "SCRIPT LOAD " + LOCK, 1);
+    String head = readLine(in);
+    if (!head.startsWith("$")) {
+      throw new IOException("the sample load got an error: " + head);
+    }
+    lockDigest = readLine(in);
   }
 
-  /** Each round is a write and a read, and each command waits for its reply. */
+  /** Each round is a write with a TTL, a read, and any other command. Each waits for its reply. */
   public void runSingly(int rounds) throws IOException {
     connect();
-    for (int i = 0; i < 2 * rounds; i++) {
-      String form = i % 2 == 0 ? "SET session:# ? EX 600" : "GET session:#";
-      int client = random.nextInt(CLIENTS);
-      skip(replies.get(client), send(clients.get(client), form, 1));
+    for (int round = 0; round < rounds; round++) {
+      List<String> forms = random.nextInt(4) == 0 ? COMMON : OTHER;
+      String other = forms.get(random.nextInt(forms.size()));
+      for (String form : List.of("SET session:# ? EX 600", "GET session:#", other)) {
+        int client = random.nextInt(CLIENTS);
+        skip(replies.get(client), send(clients.get(client), form, 1));
+      }
     }
   }
 
@@ -119,6 +173,9 @@ public final class SampleLoad implements AutoCloseable {
   }
 
   private String fill(String argument) {
+    if (argument.equals("@")) {
+      return lockDigest;
+    }
     if (argument.equals("?")) {
       int bytes = random.nextInt(5_000) == 0 ? 70_000 : random.nextBoolean() ? 100 : 20;
       return "v".repeat(bytes);
