@@ -23,7 +23,9 @@ final class NotedUsers {
   /** Call while the entries are complete and in effect. The file's next save stores the copy. */
   void write(Entries entries) {
     if (noted == null) {
-      read().keySet().forEach(name -> file.putUserNote(NOTE + name, entries.get(name)));
+      read().keySet().stream()
+          .filter(name -> !Kind.USER.includes(name) || entries.get(name) == null)
+          .forEach(name -> file.putUserNote(NOTE + name, null));
       noted = SnapshotMap.empty();
     }
     entries
