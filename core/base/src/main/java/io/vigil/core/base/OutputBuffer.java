@@ -37,6 +37,9 @@ public final class OutputBuffer {
   private static final int MIN_BLOCK_BYTES = 256;
   private static final int COMPACT_BYTES = 128;
 
+  /** A block that holds this much changes buffers instead of being copied. */
+  private static final int HANDED_OVER_BYTES = BLOCK_BYTES / 4 * 3;
+
   /** The heap taken by a slice, and by the header of its array. */
   private static final int SLICE_BYTES = 64;
 
@@ -216,9 +219,14 @@ public final class OutputBuffer {
 
   /** An empty buffer on the same pool, for bytes that will be moved to this one. */
   public OutputBuffer newStaging() {
-    OutputBuffer staging = new OutputBuffer(pool);
+    OutputBuffer staging = newSibling();
     staging.largeFromBytes = UNPOOLED_LARGE_FROM_BYTES;
     return staging;
+  }
+
+  /** An empty buffer on the same pool, for another connection. */
+  public OutputBuffer newSibling() {
+    return new OutputBuffer(pool);
   }
 
   /** A buffer that forgets what is written to it and stays empty. */
@@ -597,6 +605,19 @@ public final class OutputBuffer {
     return done;
   }
 
+  /** Appends {@code length} pending bytes, after the first {@code skipped}, to {@code target}. */
+  public void copyTo(OutputBuffer target, long skipped, int length) {
+    int left = length;
+    long toSkip = skipped;
+    for (Slice slice = head; left > 0; slice = slice.next) {
+      int from = slice.position + (int) Math.min(toSkip, slice.limit - slice.position);
+      toSkip -= from - slice.position;
+      int part = Math.min(left, slice.limit - from);
+      target.write(slice.array, from, part);
+      left -= part;
+    }
+  }
+
   /** Takes slices by reference; returns false when it wants no more. */
   @FunctionalInterface
   public interface SliceSink {
@@ -688,10 +709,40 @@ public final class OutputBuffer {
   public void moveTo(OutputBuffer target, long bytes) {
     for (long left = bytes; left > 0; ) {
       int length = (int) Math.min(left, headLength());
-      target.write(headArray(), headOffset(), length);
+      if (length < HANDED_OVER_BYTES || length < headLength() || !target.takesBlockOf(head)) {
+        target.write(head.array, head.position, length);
+      }
       consume(length);
       left -= length;
     }
+  }
+
+  /**
+   * Appends the bytes of another buffer's slice by giving it an empty block for its own, so that
+   * neither pool runs dry. False if they must be copied.
+   */
+  private boolean takesBlockOf(Slice other) {
+    if (!other.fromPool || other.array.length != BLOCK_BYTES || discarding) {
+      return false;
+    }
+    // The rest of the last block stays unused, which only a short queue with free memory can
+    // afford.
+    int unused = tail == null || !tail.open ? 0 : tail.array.length - tail.limit;
+    if (unused > BLOCK_BYTES - HANDED_OVER_BYTES
+        && (pendingBytes >= LARGE_FROM_BYTES || (budget != null && budget.isUnderPressure()))) {
+      return false;
+    }
+    byte[] empty = newArray(BLOCK_BYTES);
+    Slice slice = appendBlock(empty);
+    if (empty.length != BLOCK_BYTES || discarding) {
+      return false;
+    }
+    slice.array = other.array;
+    other.array = empty;
+    slice.position = other.position;
+    slice.limit = other.position;
+    advanceTo(other.limit);
+    return true;
   }
 
   /** As {@link #moveTo(OutputBuffer, long)}, but {@link SharedBytes} move by reference. */

@@ -18,10 +18,27 @@ public final class ByteQueue {
   /** An empty queue keeps an array of up to this size until {@link #release}. */
   private static final int KEPT_BYTES = 128 * 1024;
 
+  /** The same until {@link #trim}: a relay's input window, with room to slide. */
+  private static final int KEPT_UNTIL_TRIM_BYTES = 512 * 1024;
+
+  private final int keptBytes;
   private byte[] bytes = EMPTY;
   private int head;
   private int tail;
   private long start;
+
+  public ByteQueue() {
+    this(KEPT_BYTES);
+  }
+
+  private ByteQueue(int keptBytes) {
+    this.keptBytes = keptBytes;
+  }
+
+  /** A queue that leaves no garbage after each long pipeline. Call {@link #trim} periodically. */
+  public static ByteQueue forPipelines() {
+    return new ByteQueue(KEPT_UNTIL_TRIM_BYTES);
+  }
 
   public long start() {
     return start;
@@ -64,9 +81,18 @@ public final class ByteQueue {
     } else if (position > start) {
       head = indexOf(position);
       start = position;
-      if (bytes.length > KEPT_BYTES && size() < bytes.length / 8) {
-        moveTo(new byte[2 * size()]);
-      }
+      shrinkAbove(keptBytes);
+    }
+  }
+
+  /** Frees a long array that is mostly empty. */
+  public void trim() {
+    shrinkAbove(KEPT_BYTES);
+  }
+
+  private void shrinkAbove(int length) {
+    if (bytes.length > length && size() < bytes.length / 8) {
+      moveTo(isEmpty() ? EMPTY : new byte[2 * size()]);
     }
   }
 
@@ -74,9 +100,7 @@ public final class ByteQueue {
     start = position;
     head = 0;
     tail = 0;
-    if (bytes.length > KEPT_BYTES) {
-      bytes = EMPTY;
-    }
+    shrinkAbove(keptBytes);
   }
 
   /** Frees the array if the queue is empty. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -41,6 +42,55 @@ class OutputBufferTest {
     assertThat(second.headArray()).isSameAs(wide);
   }
 
+  @Test
+  void fullBlocksMoveWithoutACopyAndEachPoolKeepsItsNumber() {
+    BlockPool sourcePool = new BlockPool();
+    BlockPool targetPool = new BlockPool();
+    MemoryBudget budget = new MemoryBudget();
+    OutputBuffer source = new OutputBuffer(sourcePool);
+    OutputBuffer target = new OutputBuffer(targetPool);
+    source.budget(budget);
+    target.budget(budget);
+    byte[] value = bytes(new Rng(2), 3 * OutputBuffer.BLOCK_BYTES + 100);
+    source.write(value);
+    byte[] first = source.headArray();
+
+    source.moveTo(target, 10);
+    source.moveTo(target);
+    source.write(new byte[value.length]); // It must not reach the blocks that have moved.
+    source.clear();
+
+    assertThat(take(target, 10)).isEqualTo(Arrays.copyOf(value, 10));
+    assertThat(target.headArray()).isSameAs(first);
+    assertThat(take(target, value.length - 10))
+        .isEqualTo(Arrays.copyOfRange(value, 10, value.length));
+    assertThat(sourcePool.freeBlocks()).isEqualTo(4);
+    assertThat(budget.chargedBytes()).isZero();
+  }
+
+  @Test
+  void movedBlocksCountTowardTheBound() {
+    OutputBuffer source = new OutputBuffer();
+    OutputBuffer target = new OutputBuffer();
+    target.bound(() -> 3 * OutputBuffer.BLOCK_BYTES);
+    source.write(new byte[10 * OutputBuffer.BLOCK_BYTES]);
+    source.moveTo(target);
+    assertThat(target.isOverflown()).isTrue();
+    assertThat(target.isEmpty()).isTrue();
+    assertThat(target.droppedBytes()).isEqualTo(10 * OutputBuffer.BLOCK_BYTES);
+  }
+
+  @Test
+  void aLongQueueGetsNoHalfEmptyBlocksFromMoves() {
+    OutputBuffer target = new OutputBuffer();
+    OutputBuffer source = target.newStaging();
+    while (target.pendingBytes() < 10 * OutputBuffer.LARGE_FROM_BYTES) {
+      source.write(new byte[OutputBuffer.BLOCK_BYTES + 1]);
+      source.moveTo(target);
+    }
+    assertThat(target.heldBytes()).isLessThan(target.pendingBytes() / 4 * 5);
+  }
+
   private static byte[] take(OutputBuffer buffer, int length) {
     byte[] out = new byte[length];
     assertThat(buffer.peek(out, 0, length)).isEqualTo(length);
@@ -69,7 +119,7 @@ class OutputBufferTest {
           int length = 1 + rng.nextInt((int) Math.min(buffer.pendingBytes(), 70_000));
           byte[] part = take(buffer, length);
           assertThat(part)
-              .isEqualTo(java.util.Arrays.copyOfRange(expected.toByteArray(), read, read + length));
+              .isEqualTo(Arrays.copyOfRange(expected.toByteArray(), read, read + length));
           read += length;
         }
       }

@@ -94,10 +94,6 @@ final class OutputPositions {
     return end - unrecordedFrom();
   }
 
-  void markRecorded() {
-    markRecorded(end);
-  }
-
   void markRecorded(long position) {
     recorded = position;
   }

@@ -1,7 +1,6 @@
 package io.vigil.core.forwarding;
 
 import io.vigil.core.base.Arguments;
-import io.vigil.core.base.BlockPool;
 import io.vigil.core.base.ByteString;
 import io.vigil.core.base.Invariant;
 import io.vigil.core.base.MemoryBudget;
@@ -43,7 +42,6 @@ final class RelayedClients {
 
   private record Closed(String relayId, long channel) {}
 
-  final BlockPool blocks = new BlockPool(64);
   private final Forwarding node;
   private final List<RelayLink> links = new ArrayList<>();
   private final List<Closed> closed = new ArrayList<>();

@@ -12,6 +12,7 @@ import io.vigil.core.relay.Frame;
 import io.vigil.core.relay.Opening;
 import io.vigil.core.relay.Relay;
 import io.vigil.core.relay.Wait;
+import io.vigil.core.resp.BlockQueue;
 import io.vigil.core.resp.ByteQueue;
 import io.vigil.core.resp.Fields;
 import io.vigil.core.resp.Fields.Malformed;
@@ -49,7 +50,7 @@ final class RelayedConnection implements Connection, Attachment, CloseCode.Recei
   private final ByteQueue inbox = new ByteQueue();
 
   /** Output that has been sent, but is neither acknowledged nor recorded. */
-  private final ByteQueue unacknowledged = new ByteQueue();
+  private final BlockQueue unacknowledged = new BlockQueue(this::output);
 
   Session session;
   boolean awaitsRecord;
@@ -128,7 +129,7 @@ final class RelayedConnection implements Connection, Attachment, CloseCode.Recei
     this.number = number;
     this.remoteAddress = opening.remoteAddress();
     this.localAddress = opening.localAddress();
-    this.output = new OutputBuffer(node.relayed.blocks);
+    this.output = link.output().newSibling();
     this.inputAt =
         new InputPositions(from.keepFrom(), opening.done(), from.done(), from.replies() != null);
     this.outputAt = new OutputPositions(output, from.received());
@@ -187,7 +188,7 @@ final class RelayedConnection implements Connection, Attachment, CloseCode.Recei
   private void writeReplies(Resumption from, long beforeMessage) {
     from.writeReplies(beforeMessage, session.pushWriter().output());
     outputAt.advance(false);
-    outputAt.markRecorded();
+    outputAt.markRecorded(outputAt.end());
   }
 
   // ---- input
@@ -288,9 +289,7 @@ final class RelayedConnection implements Connection, Attachment, CloseCode.Recei
     link.running.end(session.blockedReason() == BlockedReason.RUNNING);
     trackSubscriptions(subscriptions);
     noteChange();
-    if (silent) {
-      awaitsCommit = true;
-    }
+    awaitsCommit |= silent;
   }
 
   /** A subscriber's next reply follows the messages so far, also if another primary sends it. */
@@ -483,7 +482,7 @@ final class RelayedConnection implements Connection, Attachment, CloseCode.Recei
     } else {
       ReplyTable.output(out, outputAt.acknowledged(), from, length);
       if (from < outputAt.sent()) {
-        out.append(unacknowledged, from);
+        unacknowledged.copyTo(out, from);
       }
       long start = Math.max(from, outputAt.sent());
       out.append(output, start - outputAt.sent(), (int) (end - start));
@@ -682,9 +681,7 @@ final class RelayedConnection implements Connection, Attachment, CloseCode.Recei
             : Math.max(outputAt.unrecordedFrom(), end - Frame.ACKNOWLEDGED_BYTES);
     int skipped = Arithmetic.clamp(keptFrom - outputAt.sent(), 0, length);
     unacknowledged.dropTo(Math.min(end, Math.max(keptFrom, unacknowledged.start())));
-    if (skipped < length) {
-      unacknowledged.append(output, skipped, length - skipped);
-    }
+    unacknowledged.append(output, skipped, length - skipped);
     output.moveTo(link.output(), length);
     return true;
   }

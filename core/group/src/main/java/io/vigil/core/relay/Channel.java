@@ -32,7 +32,7 @@ public final class Channel implements Attachment, NearCache.Client {
 
   final Session session;
   final Unanswered unanswered;
-  final ReplyBuffer output = new ReplyBuffer();
+  final ReplyBuffer output;
   final Ending ending = new Ending();
   private final Relay relay;
   private final FlowControl flow;
@@ -85,6 +85,7 @@ public final class Channel implements Attachment, NearCache.Client {
     this.relay = relay;
     this.session = session;
     this.state = state;
+    this.output = new ReplyBuffer(session);
     this.unanswered = new Unanswered(attempts);
     this.input = unanswered.input;
     this.flow = new FlowControl(relay, session, Frame.INPUT_WINDOW_BYTES);
@@ -512,10 +513,8 @@ public final class Channel implements Attachment, NearCache.Client {
     }
     int window = Math.max(relay.outputWindow(), transfer.longReplyWindow);
     // A closed client's replies are dropped here, so that the primary takes the rest of its input.
-    boolean grants =
-        transfer.grantedBytes() < window / 2
-            && (session.isClosing() || flow.wantsOutput(hold == Hold.WINDOW));
-    boolean hadRoom = transfer.send(grants, window);
+    boolean hadRoom =
+        transfer.send(session.isClosing() || flow.wantsOutput(hold == Hold.WINDOW), window);
     dropWhatCannotBeKept(transfer.sent);
     if (!hadRoom) {
       transfer.link.addToBacklog(transfer);
@@ -575,6 +574,7 @@ public final class Channel implements Attachment, NearCache.Client {
     relay.remove(this);
     input.restartAt(input.end());
     output.incomplete.restartAt(output.end());
+    releaseBuffers();
   }
 
   @Override
@@ -597,10 +597,11 @@ public final class Channel implements Attachment, NearCache.Client {
         transfer.link.send(Frame.ACTIVE);
       }
     }
+    input.trim();
     if (!active) {
       releaseBuffers();
-      relay.sessions.noteMemory(session);
     }
+    relay.sessions.noteMemory(session);
     active = false;
     if (hold == Hold.WINDOW) {
       flow.evictIfStalled();

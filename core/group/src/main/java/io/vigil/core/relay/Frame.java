@@ -120,7 +120,7 @@ public enum Frame {
   /** What a channel may send even if its link's {@link SendWindow} is used up. */
   public static final int MIN_INPUT_WINDOW_BYTES = 2 * 1024;
 
-  /** A relay acknowledges this much output at once, and less only with its next frame or tick. */
+  /** A busy channel acknowledges this much output at once; all else with its next frame or tick. */
   public static final int ACKNOWLEDGED_BYTES = 4 * 1024;
 
   /** Channels wait while a link has this much to send. */

@@ -277,10 +277,7 @@ public final class Relay implements CommandRunner {
   }
 
   public static boolean isSpool(Session session, Arguments request) {
-    return request.length(0) == SPOOL.length()
-        && request.count() == 2
-        && request.is(0, "VIGIL SPOOL")
-        && !session.needsAuthentication();
+    return request.is(0, "VIGIL SPOOL") && request.count() == 2 && !session.needsAuthentication();
   }
 
   private Channel channelOf(Session session) {

@@ -2,7 +2,7 @@ package io.vigil.core.relay;
 
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.OutputBuffer;
-import io.vigil.core.resp.ByteQueue;
+import io.vigil.core.resp.BlockQueue;
 import io.vigil.core.resp.Fields;
 import io.vigil.core.resp.Fields.Malformed;
 import io.vigil.core.session.Session;
@@ -15,10 +15,14 @@ final class ReplyBuffer {
   /** More than a primary records of the output that the relay has not acknowledged. */
   private static final int SKIPPED_BYTES = 16 << 20;
 
-  final ByteQueue incomplete = new ByteQueue();
+  final BlockQueue incomplete;
 
   /** Where the output of the last checkpoint ends. */
   long received;
+
+  ReplyBuffer(Session session) {
+    incomplete = new BlockQueue(session.connection()::output);
+  }
 
   long end() {
     return incomplete.end();
@@ -36,7 +40,7 @@ final class ReplyBuffer {
   /** False if the output has to be passed on instead. */
   boolean keep(Fields in, MemoryBudget budget) throws Malformed {
     int length = in.remaining();
-    long total = (long) incomplete.size() + length;
+    long total = incomplete.size() + length;
     if (total > MAX_BYTES || isTorn()) {
       return false;
     }
@@ -54,7 +58,7 @@ final class ReplyBuffer {
     long end = incomplete.end() + length;
     if (end > incomplete.start() && !session.isClosing()) {
       OutputBuffer output = session.pushWriter().output();
-      output.write(incomplete.array(), incomplete.indexOf(incomplete.start()), incomplete.size());
+      incomplete.moveTo(output);
       output.write(in.array(), in.skip(length), length);
       incomplete.restartAt(end);
       session.pushed();

@@ -62,11 +62,15 @@ final class Transfer {
   }
 
   /** Sends what the primary has room for; false if the link has had too little. */
-  boolean send(boolean grants, int window) {
-    outputLimit = grants ? output.end() + window : outputLimit;
-    boolean owesFrame = grants || output.received - acknowledged >= Frame.ACKNOWLEDGED_BYTES;
+  boolean send(boolean wantsOutput, int window) {
     long allowed = Math.max(reservedEnd, taken + link.window.bytesFor(windowBytes));
     long limit = Math.min(commands.input.end(), allowed);
+    boolean owesFrame = wantsOutput && grantedBytes() < window / 2;
+    if (owesFrame || (wantsOutput && sent < limit && link.hasRoom())) {
+      outputLimit = Math.max(outputLimit, output.end() + window);
+    }
+    // Only a command can wait for an acknowledgement, and the next one brings its own.
+    owesFrame |= channel.isBusy() && output.received - acknowledged >= Frame.ACKNOWLEDGED_BYTES;
     while (sent < limit && link.hasRoom()) {
       sendInput((int) Math.min(limit - sent, Frame.CHUNK_BYTES));
       owesFrame = false;

@@ -21,7 +21,7 @@ import java.util.function.Function;
 final class Unanswered {
   static final long NOT_BLOCKED = Long.MIN_VALUE;
 
-  final ByteQueue input = new ByteQueue();
+  final ByteQueue input = ByteQueue.forPipelines();
   final Attempts attempts;
   long keepFrom;
   long done;

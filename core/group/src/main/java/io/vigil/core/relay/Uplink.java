@@ -109,6 +109,11 @@ final class Uplink extends Link implements Framing.Receiver {
   }
 
   @Override
+  public int readLimit() {
+    return Integer.MAX_VALUE; // The channels' windows bound what it brings.
+  }
+
+  @Override
   protected void onOpened() {
     sendCommand("AUTH", Greeting.USER, greeting.encode());
   }

@@ -72,7 +72,7 @@ final class Lane implements Connection, CloseCode.Receiver, Channel.Routed {
   Lane(RoutedClient client, Backend backend) {
     this.client = client;
     this.backend = backend;
-    this.output = new OutputBuffer(client.router.blocks);
+    this.output = client.session.connection().output().newSibling();
   }
 
   long heapBytes() {

@@ -11,7 +11,7 @@ import io.vigil.core.spec.Routing.Kind;
 /** A routed client's unanswered requests, in the order in which it has sent them. */
 final class RequestQueue {
   /** The commands of the queue, and of the transactions that it belongs to. */
-  final ByteQueue input = new ByteQueue();
+  final ByteQueue input = ByteQueue.forPipelines();
 
   /** The oldest request whose reply has not been passed on, or null. */
   Request head;

@@ -494,6 +494,7 @@ final class RoutedClient implements Bypass.Client, NearCache.Client {
 
   /** Frees the buffers of an idle client, and closes one that neither reads nor can go on. */
   void tick() {
+    queue.input.trim();
     if (queue.head == null) {
       queue.input.release();
       lanes.all.forEach(Lane::release);

@@ -1,7 +1,6 @@
 package io.vigil.core.router;
 
 import io.vigil.core.base.Arguments;
-import io.vigil.core.base.BlockPool;
 import io.vigil.core.base.Crc64;
 import io.vigil.core.base.KeySlot;
 import io.vigil.core.base.SlotRanges;
@@ -48,7 +47,6 @@ public final class Router implements CommandRunner {
   final Home home;
   final Backend homeBackend;
   final boolean isNode;
-  final BlockPool blocks = new BlockPool(64);
   final Gate gate = new Gate(this);
 
   /** Those of the directory's shards, the first group first. */

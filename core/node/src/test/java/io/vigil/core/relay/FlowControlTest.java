@@ -106,14 +106,29 @@ class FlowControlTest extends RelayFixture {
 
   @Test
   void littleOutputIsAcknowledgedOnlyAtTheNextTick() {
-    TestSocket client = connect(PLAIN);
-    answer(client, "x".repeat(Frame.ACKNOWLEDGED_BYTES - 1));
+    TestSocket client = connect(PLAIN).send(INCR);
+    takeInput();
+    checkpoint(client, length(GET), 0, null, "x".repeat(Frame.ACKNOWLEDGED_BYTES - 1));
     assertThat(frames().takeTypes()).isEmpty();
-    answer(client, "x");
+    checkpoint(client, length(GET), 0, null, "x");
     assertThat(frames().takeOnly(Frame.INPUT).number(2)).isEqualTo(Frame.ACKNOWLEDGED_BYTES);
     answer(client, "x");
     advanceMs(2 * TICK_MS);
     assertThat(frames().takeOnly(Frame.INPUT).number(2)).isEqualTo(Frame.ACKNOWLEDGED_BYTES + 1);
+  }
+
+  @Test
+  void longRepliesInTurnCostNoFramesBesideTheirCommands() {
+    TestSocket client = connect(PLAIN);
+    int bytes = relay.outputWindow() / 4;
+    for (int i = 0; i < 8; i++) {
+      client.send(GET);
+      var input = frames().takeOnly(Frame.INPUT);
+      assertThat(input.number(2)).as("acknowledged").isEqualTo((long) i * bytes);
+      assertThat(input.number(3)).as("limit").isEqualTo((long) (i + 4) * bytes);
+      answer(client, "x".repeat(bytes));
+      assertThat(frames().takeTypes()).isEmpty();
+    }
   }
 
   @Test
@@ -264,13 +279,26 @@ class FlowControlTest extends RelayFixture {
     output(client, SET);
     checkpoint(client, 0, 0, null, "");
     leaveSlack(pressure ? -MIB : MIB);
+    long charged = sessions.budget().chargedBytes();
     answer(client, "");
     advanceMs(TICK_MS);
     assertThat(relay.bufferBytes() < KIB).isEqualTo(pressure);
-    long charged = sessions.budget().chargedBytes();
     advanceMs(TICK_MS);
     assertThat(relay.bufferBytes()).isLessThan(KIB);
     assertThat(sessions.budget().chargedBytes()).isLessThan(charged);
+  }
+
+  @Test
+  void aLongPipelinesBufferServesTheNextUntilATickFindsItUnused() {
+    TestSocket client = connect().send(times(60, SET));
+    byte[] buffer = channel(client).input().array();
+    answer(client, "");
+    client.send(GET);
+    assertThat(channel(client).input().array()).isSameAs(buffer);
+    long charged = sessions.budget().chargedBytes();
+    advanceMs(TICK_MS);
+    assertThat(relay.bufferBytes()).isLessThan(KIB);
+    assertThat(sessions.budget().chargedBytes()).isLessThan(charged - 200 * KIB);
   }
 
   @Test
