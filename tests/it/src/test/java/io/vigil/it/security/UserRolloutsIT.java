@@ -40,7 +40,11 @@ class UserRolloutsIT {
   private Set<String> allowedByRedis(UserRollouts.Version version) {
     try {
       int port = ServerProcess.freePort();
-      Files.writeString(folder.resolve("users.acl"), version.acl());
+      // Unlike Redis, Vigil keeps requirepass if the ACL file has no line for the default user.
+      boolean keepsPassword =
+          !version.requirepass().isEmpty() && !version.users().containsKey("default");
+      String line = "user default on >" + version.requirepass() + " ~* &* +@all\n";
+      Files.writeString(folder.resolve("users.acl"), version.acl() + (keepsPassword ? line : ""));
       Files.writeString(
           folder.resolve("redis.conf"),
           "bind 127.0.0.1\nsave \"\"\nport " + port + "\n" + version.config());
