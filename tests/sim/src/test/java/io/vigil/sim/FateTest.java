@@ -80,6 +80,8 @@ class FateTest implements GroupFixture {
   @ParameterizedTest
   @EnumSource
   void aPopThatMayHaveRunGetsItsReplyAndAnotherWriteIsInDoubt(Entry entry) {
+    // A router that reads a transaction in parts sends no more until its shard has answered MULTI.
+    scenario.network.splitsMessages = false;
     SimMachine machine = entry.of(scenario, group);
     List<String> pops =
         List.of("BRPOP {q}a 1", "LPOP {q}b", "LMOVE {q}c {q}d LEFT LEFT", "MULTI;RPOP {q}e;EXEC");
