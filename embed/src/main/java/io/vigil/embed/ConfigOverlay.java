@@ -67,6 +67,11 @@ final class ConfigOverlay implements Disk {
   }
 
   @Override
+  public DiskFile update(String path) throws IOException {
+    return memory.update(path);
+  }
+
+  @Override
   public DiskFile open(String path) throws IOException {
     return source(path).open(path);
   }

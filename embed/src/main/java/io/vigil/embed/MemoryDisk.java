@@ -52,6 +52,11 @@ final class MemoryDisk implements Disk {
   }
 
   @Override
+  public DiskFile update(String path) throws IOException {
+    return open(path);
+  }
+
+  @Override
   public synchronized DiskFile open(String path) throws IOException {
     return new Handle(existing(path), 0);
   }

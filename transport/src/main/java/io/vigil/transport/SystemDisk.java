@@ -75,6 +75,11 @@ public final class SystemDisk implements Disk, Closeable {
   }
 
   @Override
+  public DiskFile update(String path) throws IOException {
+    return open(path, StandardOpenOption.WRITE);
+  }
+
+  @Override
   public DiskFile open(String path) throws IOException {
     return open(path, StandardOpenOption.READ);
   }
@@ -172,10 +177,12 @@ public final class SystemDisk implements Disk, Closeable {
   }
 
   @Override
-  public void extendPrivate(String path, long presentBytes, FileContent addition, FileContent whole)
+  public void extendPrivate(
+      String path, long presentBytes, FileContent addition, byte[] head, FileContent whole)
       throws IOException {
     if (keeper.isUntouched(path)) {
-      change(path, whole, () -> Disk.super.extendPrivate(path, presentBytes, addition, whole));
+      change(
+          path, whole, () -> Disk.super.extendPrivate(path, presentBytes, addition, head, whole));
     } else {
       replacePrivate(path, path + ".tmp", whole);
     }

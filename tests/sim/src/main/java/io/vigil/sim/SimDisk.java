@@ -235,6 +235,11 @@ final class SimDisk implements Disk {
   }
 
   @Override
+  public DiskFile update(String path) throws IOException {
+    return open(path);
+  }
+
+  @Override
   public DiskFile open(String path) throws IOException {
     return new Handle(existing(path), 0);
   }

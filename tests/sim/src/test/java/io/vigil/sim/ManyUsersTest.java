@@ -54,11 +54,12 @@ class ManyUsersTest {
   void atMemoryEveryKindOfChangeOutlastsAPowerCut() {
     OneLineGroup group = start("memory");
     SimMachine primary = group.primary();
-    String before = textOf(primary, "dump.rdb.state");
+    String before = textOf(primary, "dump.rdb.state").split("\n", 2)[1];
     primary.call("FUNCTION", "LOAD", library(1));
     String sha = primary.call("SCRIPT", "LOAD", "return 7");
     changeUsers(primary);
-    assertThat(textOf(primary, "dump.rdb.state")).startsWith(before).isNotEqualTo(before);
+    String after = textOf(primary, "dump.rdb.state").split("\n", 2)[1];
+    assertThat(after).startsWith(before).isNotEqualTo(before);
 
     cutPower(group.nodes());
     primary = group.awaitWhole().primary();

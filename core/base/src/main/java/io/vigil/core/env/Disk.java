@@ -27,6 +27,9 @@ public interface Disk {
     return create(path);
   }
 
+  /** Opens an existing file for writing at any position. */
+  DiskFile update(String path) throws IOException;
+
   /** Opens an existing file for reading. */
   DiskFile open(String path) throws IOException;
 
@@ -85,17 +88,22 @@ public interface Disk {
   }
 
   /**
-   * Durably appends to a file of {@link #replacePrivate}. A crash may leave a part of the addition.
+   * Durably appends to a file of {@link #replacePrivate}, and then overwrites its first bytes,
+   * which lie within one sector. A crash may leave a part of the addition with the old head.
    *
    * @param presentBytes the file's length as this node has written it
-   * @param whole includes the addition, and replaces a file that is gone or has been changed
+   * @param whole the result, which replaces a file that is gone or has been changed
    */
   default void extendPrivate(
-      String path, long presentBytes, FileContent addition, FileContent whole) throws IOException {
+      String path, long presentBytes, FileContent addition, byte[] head, FileContent whole)
+      throws IOException {
     if (exists(path)) {
-      try (DiskFile file = append(path)) {
+      try (DiskFile file = update(path)) {
         if (file.size() == presentBytes) {
+          file.seek(presentBytes);
           addition.writeTo(piece -> file.write(piece, 0, piece.length));
+          file.sync();
+          file.writeAt(0, head, head.length);
           file.sync();
           return;
         }

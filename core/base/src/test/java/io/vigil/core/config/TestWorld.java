@@ -35,6 +35,11 @@ final class TestWorld implements Disk, Host, Log, Entropy {
   }
 
   @Override
+  public DiskFile update(String path) throws IOException {
+    return open(path);
+  }
+
+  @Override
   public DiskFile open(String path) throws IOException {
     if (!files.containsKey(path)) {
       throw IoError.NOT_FOUND.exception("No such file or directory");

@@ -188,6 +188,11 @@ public final class MemoryDisk implements Disk {
   }
 
   @Override
+  public DiskFile update(String path) throws IOException {
+    return open(path);
+  }
+
+  @Override
   public DiskFile open(String path) throws IOException {
     Content content = files.get(path);
     if (content == null) {

@@ -160,6 +160,12 @@ public final class StrictDisk implements Disk {
   }
 
   @Override
+  public DiskFile update(String path) throws IOException {
+    String name = attempt("update", path);
+    return new Handle(name, memory.update(name));
+  }
+
+  @Override
   public DiskFile open(String path) throws IOException {
     String name = attempt("open", path);
     return new Handle(name, memory.open(name));

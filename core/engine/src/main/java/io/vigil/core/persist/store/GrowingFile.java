@@ -18,21 +18,21 @@ import java.util.zip.CRC32C;
  *   CRC-32C of the rest
  *   line ...
  *   line ...     an addition
- *   seal BYTES   ends it, and brings the checksum back to the value in the first line
+ *   padding      only where the checksum would have fewer than eight digits
  * </pre>
  *
- * <p>So an addition is one append, a reader finds where an interrupted one begins, and 0.9.0, which
- * only compares the checksum, reads the whole file. Each object stands for one version of the file.
+ * <p>An addition counts once it is durable and the checksum has been overwritten. So lines beyond
+ * the checksum are from an interrupted addition, and a file that has lost any other byte is
+ * damaged. 0.9.0 reads the same format. Each object stands for one version of the file.
  */
 public final class GrowingFile implements FileContent {
   /** Below this size, a replacement costs no more than an addition. */
   public static final int SMALL_BYTES = 32 * 1024;
 
-  private static final String SEAL = "seal";
-
   /** 0.9.0 decodes what follows the first space of any line. */
-  private static final String SEAL_END = " \n";
+  private static final String PADDING = "padding ";
 
+  private static final int HEAD_BYTES = 9;
   private static final int POLYNOMIAL = 0x82F63B78;
   private static final int PIECE_BYTES = 32 * 1024;
 
@@ -46,37 +46,39 @@ public final class GrowingFile implements FileContent {
   private final long firstBytes;
   private final long bytes;
 
-  private GrowingFile(
-      String path, int checksum, GrowingFile previous, FileContent part, long added) {
+  private GrowingFile(String path, GrowingFile previous, FileContent lines) throws IOException {
     this.path = path;
-    this.checksum = checksum;
     this.previous = previous;
-    this.part = part;
-    firstBytes = previous == null ? added : previous.firstBytes;
-    bytes = previous == null ? added : previous.bytes + added;
+    CRC32C crc = continuing(previous == null ? 0 : previous.checksum);
+    long added = measure(lines, crc);
+    StringBuilder padding = new StringBuilder();
+    while (crc.getValue() >>> 28 == 0) {
+      crc.update(Latin1.bytes(PADDING + "\n"));
+      padding.append(PADDING + "\n");
+    }
+    part = joined(lines, FileContent.of(Latin1.bytes(padding.toString())));
+    checksum = (int) crc.getValue();
+    bytes = (previous == null ? HEAD_BYTES : previous.bytes) + added + padding.length();
+    firstBytes = previous == null ? bytes : previous.firstBytes;
   }
 
   /** Replaces the file, and blocks until that is durable. */
   public static GrowingFile write(Disk disk, String path, FileContent lines) throws IOException {
-    CRC32C crc = new CRC32C();
-    long length = measure(lines, crc);
-    byte[] head = Latin1.bytes(Long.toHexString(crc.getValue()) + "\n");
-    FileContent whole = joined(FileContent.of(head), lines);
-    disk.replacePrivate(path, path + ".tmp", whole);
-    return new GrowingFile(path, (int) crc.getValue(), null, whole, head.length + length);
+    GrowingFile file = new GrowingFile(path, null, lines);
+    disk.replacePrivate(path, path + ".tmp", file);
+    return file;
   }
 
   /** Blocks likewise. After a failure, only {@link #write} may follow. */
   public GrowingFile add(Disk disk, FileContent lines) throws IOException {
-    CRC32C crc = new CRC32C();
-    crc.update(bytesBetween(0, checksum, ""));
-    long length = measure(lines, crc);
-    byte[] seal = length == 0 ? new byte[0] : seal(crc);
-    FileContent addition = joined(lines, FileContent.of(seal));
-    GrowingFile next =
-        length == 0 ? this : new GrowingFile(path, checksum, this, addition, length + seal.length);
-    disk.extendPrivate(path, bytes, addition, next);
-    return next;
+    GrowingFile next = new GrowingFile(path, this, lines);
+    GrowingFile result = next.bytes == bytes ? this : next;
+    disk.extendPrivate(path, bytes, next.part, next.head(), result);
+    return result;
+  }
+
+  private byte[] head() {
+    return Latin1.bytes(Integer.toHexString(checksum) + "\n");
   }
 
   public long bytes() {
@@ -93,6 +95,7 @@ public final class GrowingFile implements FileContent {
     for (GrowingFile version = this; version != null; version = version.previous) {
       parts.push(version.part);
     }
+    sink.write(head());
     for (FileContent each : parts) {
       each.writeTo(sink);
     }
@@ -115,66 +118,39 @@ public final class GrowingFile implements FileContent {
     return length[0];
   }
 
-  /** Dots are added until the four bytes include no space or line break. */
-  private byte[] seal(CRC32C crc) {
-    StringBuilder line = new StringBuilder(SEAL);
-    crc.update(Latin1.bytes(SEAL));
-    while (true) {
-      byte[] found = bytesBetween((int) crc.getValue(), checksum, SEAL_END);
-      String text = new String(found, StandardCharsets.ISO_8859_1);
-      if (!text.contains(" ") && !text.contains("\n")) {
-        return Latin1.bytes(line + text + SEAL_END);
-      }
-      line.append('.');
-      crc.update('.');
-    }
-  }
-
-  /** The four bytes that, followed by {@code suffix}, lead from one checksum to another. */
-  private static byte[] bytesBetween(int from, int to, String suffix) {
-    int register = ~to;
-    for (int i = suffix.length() - 1; i >= 0; i--) {
-      register = rewound(register, Byte.SIZE) ^ suffix.charAt(i);
-    }
-    int word = rewound(register, Integer.SIZE) ^ ~from;
-    return new byte[] {(byte) word, (byte) (word >> 8), (byte) (word >> 16), (byte) (word >> 24)};
-  }
-
-  /** The CRC's register before so many zero bits. */
-  private static int rewound(int register, int bits) {
-    int earlier = register;
-    for (int i = 0; i < bits; i++) {
-      earlier = earlier < 0 ? ((earlier ^ POLYNOMIAL) << 1) | 1 : earlier << 1;
-    }
-    return earlier;
-  }
-
   /**
-   * The lines that the checksum covers, without the seals. They are the only copy of the file in
-   * memory. A last addition that is not whole is left out, since a crash has interrupted it.
+   * A CRC that goes on from {@code checksum}. The class cannot be given one, so it gets the four
+   * bytes that lead there.
    */
+  private static CRC32C continuing(int checksum) {
+    int register = ~checksum;
+    for (int i = 0; i < Integer.SIZE; i++) {
+      register = register < 0 ? ((register ^ POLYNOMIAL) << 1) | 1 : register << 1;
+    }
+    CRC32C crc = new CRC32C();
+    for (int shift = 0; shift < Integer.SIZE; shift += Byte.SIZE) {
+      crc.update(~register >>> shift);
+    }
+    return crc;
+  }
+
+  /** The lines that the checksum covers. They are the only copy of the file in memory. */
   public static Deque<String> read(Disk disk, String path) throws IOException {
     Deque<String> unchecked = readLines(disk, path);
     String expected = unchecked.poll();
     Deque<String> lines = new ArrayDeque<>();
     CRC32C crc = new CRC32C();
     int covered = 0;
-    boolean damaged = false;
     while (!unchecked.isEmpty()) {
       String line = unchecked.remove();
       crc.update(Latin1.bytes(line));
       crc.update('\n');
-      boolean isSeal = line.startsWith(SEAL);
-      if (!isSeal) {
+      if (!line.equals(PADDING)) {
         lines.add(line);
       }
-      if (Long.toHexString(crc.getValue()).equals(expected)) {
-        covered = lines.size();
-      } else {
-        damaged |= isSeal && !unchecked.isEmpty();
-      }
+      covered = Long.toHexString(crc.getValue()).equals(expected) ? lines.size() : covered;
     }
-    if (damaged || covered == 0) {
+    if (covered == 0) {
       throw new IOException("it is damaged");
     }
     while (lines.size() > covered) {

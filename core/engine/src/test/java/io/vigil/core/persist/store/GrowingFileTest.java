@@ -33,25 +33,26 @@ class GrowingFileTest {
     }
     String[] parts = disk.afterPowerCut().get(PATH).split("\n", 2);
     assertThat(parts[0]).isEqualTo(StateFile.checksum(parts[1]));
-    assertThat(parts[1]).contains("seal.");
-    assertThat(parts[1].split("\n", -1))
-        .filteredOn(line -> line.startsWith("seal"))
-        .hasSize(300)
-        .allMatch(line -> line.indexOf(' ') == line.length() - 1);
+    assertThat(parts[1]).contains("\npadding \n");
     assertThat(GrowingFile.read(disk, PATH)).hasSize(301).startsWith("first", "0").endsWith("299");
   }
 
   @Test
   void anInterruptedAdditionIsLeftOutAndDamageIsNot() throws IOException {
     GrowingFile file = GrowingFile.write(disk, PATH, lines("first\n")).add(disk, lines("one\n"));
+    String before = disk.text(PATH);
     file.add(disk, lines("two\nthree\n"));
     String text = disk.text(PATH);
-    for (int end = (int) file.bytes(); end < text.length(); end++) {
-      assertThat(read(text.substring(0, end))).containsExactly("first", "one");
+    for (int end = before.length(); end <= text.length(); end++) {
+      assertThat(read(before + text.substring(before.length(), end)))
+          .containsExactly("first", "one");
     }
     assertThat(read(text)).containsExactly("first", "one", "two", "three");
-    assertThat(read(text.replace("two", "\0\0\0"))).containsExactly("first", "one");
-    for (String word : new String[] {"first", "one"}) {
+    for (int end = 0; end < text.length(); end++) {
+      String cut = text.substring(0, end);
+      assertThatThrownBy(() -> read(cut)).hasMessage("it is damaged");
+    }
+    for (String word : new String[] {"first", "one", "three"}) {
       assertThatThrownBy(() -> read(text.replace(word, "other"))).hasMessage("it is damaged");
     }
   }
