@@ -55,7 +55,8 @@ public class SortedIndexBenchmark {
 
   @Benchmark
   public long rank() {
-    return index.rank(rng.nextInt(size), MEMBER, 0, 1);
+    int score = rng.nextInt(size);
+    return index.rank(score, MEMBER, 0, 1, score + 1L);
   }
 
   /** Ten members from a rank on. */
@@ -74,7 +75,7 @@ public class SortedIndexBenchmark {
   @Benchmark
   public void replace() {
     double score = rng.nextInt(size);
-    index.remove(score, MEMBER, 0, 1);
+    index.remove(score, MEMBER, 0, 1, (long) score + 1);
     index.insert(score, MEMBER, 0, 1, (long) score + 1);
   }
 
