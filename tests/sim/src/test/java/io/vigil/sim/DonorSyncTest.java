@@ -21,6 +21,8 @@ class DonorSyncTest {
   private int written;
 
   DonorSyncTest() {
+    // A node that dials before it has both peers' first heartbeats copies from the primary.
+    scenario.network.splitsMessages = false;
     IntStream.range(0, 200).forEach(i -> primary.require("SET", "old" + i, "value"));
     donor.require("CONFIG", "SET", "rdb-key-save-delay", "5000");
   }
