@@ -3,8 +3,8 @@
 
 One server is compared with one Valkey, and a group or two shards at durability `memory` with a Valkey primary and two replicas.
 Valkey has no JSON and no search, so their ratios are to one Vigil server. All workloads run in the same processes.
-After a warm-up the routes take turns, and the best round of each counts. The CPU is that of all threads of the nodes
-and of the route's proxy, so it includes collections and any compilation that is left.
+After a warm-up the routes take turns, and the best round of each counts. The CPU is that of the nodes and of the route's
+proxy. It includes collections, but not the JIT compilers, whose cost cold.py and everyday.py show.
 """
 import argparse
 import shlex
@@ -16,7 +16,7 @@ from contextlib import ExitStack, closing
 from pathlib import Path
 from typing import NamedTuple
 
-from comparison import PORT, ROOT, Build, pipelined, process_cpu_seconds, start
+from comparison import PORT, ROOT, Build, cpu_without_compilers, pipelined, process_cpu_seconds, start
 from forwarding import HAPROXY_PORT, PROXY_PORT, start_haproxy, start_proxy
 from group_speed import start_group, start_valkey
 from outage_chart import COLORS, label
@@ -93,11 +93,11 @@ def start_routes(cleanup: ExitStack, names: Sequence[str]) -> dict[str, Route]:
 def cpu_per_command(tools: Path, route: Route, work: Workload, requests: int) -> float:
     requests = max(requests // work.pipeline, 20) * work.pipeline
     options = f"-q -c 4 -r 10000 -d 8000 -p {route.port} -n {requests} -P {work.pipeline}".split()
-    before = sum(map(process_cpu_seconds, route.pids))
+    before = cpu_without_compilers(route.pids)
     subprocess.run([str(tools / "valkey-benchmark"), *options, *work.command], check=True, stdout=subprocess.DEVNULL)
     if len(route.pids) > 1:
         pipelined(route.primary, [("SET", "last", ""), ("WAIT", 2, 0)])
-    return (sum(map(process_cpu_seconds, route.pids)) - before) / requests
+    return (cpu_without_compilers(route.pids) - before) / requests
 
 
 def listened(tools: Path, route: Route, work: Workload, requests: int) -> float:
@@ -110,6 +110,15 @@ def listened(tools: Path, route: Route, work: Workload, requests: int) -> float:
         return cpu_per_command(tools, route, work, requests)
 
 
+def await_compilers(route: Route) -> None:
+    """They get little done while the load takes every CPU."""
+    for _ in range(50):
+        before = sum(map(process_cpu_seconds, route.pids))
+        time.sleep(0.1)
+        if sum(map(process_cpu_seconds, route.pids)) - before < 0.05:
+            return
+
+
 def measure(options: argparse.Namespace, routes: dict[str, Route], base: Route, work: Workload, lua: Server) -> dict[Route, float]:
     """The best round of each route. `base` sets the number of requests, and `lua` expands the workload's script."""
     with closing(lua.client()) as client:
@@ -120,6 +129,7 @@ def measure(options: argparse.Namespace, routes: dict[str, Route], base: Route, 
     for name, route in routes.items():
         if name in ROUTES:
             listened(options.valkey, route, work, int(rate * options.warm_up))
+            await_compilers(route)
     rounds = [{route: listened(options.valkey, route, work, int(rate * options.seconds)) for route in routes.values()}
               for _ in range(options.rounds)]
     return {route: min(each[route] for each in rounds) for route in routes.values()}

@@ -9,7 +9,7 @@ import statistics
 import subprocess
 import time
 from collections.abc import Callable, Iterable, Sequence
-from contextlib import ExitStack, closing
+from contextlib import ExitStack, closing, suppress
 from pathlib import Path
 from typing import Any, NamedTuple, TypeVar
 
@@ -81,6 +81,16 @@ def process_cpu_seconds(pid: int) -> float:
     if error := ctypes.CDLL(None).clock_getcpuclockid(pid, ctypes.byref(clock)):
         raise OSError(error, os.strerror(error))
     return time.clock_gettime(clock.value)
+
+
+def cpu_without_compilers(pids: Iterable[int]) -> float:
+    """In seconds. The JIT compilers take minutes to finish when several JVMs share the cores."""
+    nanos = 0
+    for pid in pids:
+        for thread in Path(f"/proc/{pid}/task").iterdir():
+            with suppress(FileNotFoundError, ProcessLookupError):  # Compiler threads end when they are idle.
+                nanos += 0 if "Compiler" in (thread / "comm").read_text() else int((thread / "schedstat").read_text().split()[0])
+    return nanos / 1e9
 
 
 def medians(subjects: dict[str, Subject], measure: Callable[[Subject], Sequence[float]], rounds: int,

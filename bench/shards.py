@@ -5,14 +5,13 @@ import statistics
 import time
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import ExitStack, closing, suppress
+from contextlib import ExitStack, closing
 from functools import partial
-from pathlib import Path
 from threading import Event
 from typing import NamedTuple
 
 from clusters import SLOTS, owner
-from comparison import PORT, Build, Row, load, medians, start, wait_until
+from comparison import PORT, Build, Row, cpu_without_compilers, load, medians, start, wait_until
 from consistency import await_info
 from distance import FAR, with_round_trip
 from durable import KEYS
@@ -67,13 +66,7 @@ def start_unsharded(cleanup: ExitStack, build: Build) -> list[Server]:
 
 
 def cpu_s(nodes: list[Server]) -> float:
-    """Without the JIT compilers, which take minutes to finish when up to nine JVMs share the cores."""
-    nanos = 0
-    for node in nodes:
-        for thread in Path(f"/proc/{node.proc.pid}/task").iterdir():
-            with suppress(FileNotFoundError, ProcessLookupError):  # Compiler threads end when they are idle.
-                nanos += 0 if "Compiler" in (thread / "comm").read_text() else int((thread / "schedstat").read_text().split()[0])
-    return nanos / 1e9
+    return cpu_without_compilers(node.proc.pid for node in nodes)
 
 
 def run(workload: Workload, clients: int, seconds: float, route: Route) -> tuple[float, float, float]:
