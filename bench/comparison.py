@@ -85,12 +85,14 @@ def process_cpu_seconds(pid: int) -> float:
 
 def cpu_without_compilers(pids: Iterable[int]) -> float:
     """In seconds. The JIT compilers take minutes to finish when several JVMs share the cores."""
-    nanos = 0
+    seconds = 0.0
     for pid in pids:
+        seconds += process_cpu_seconds(pid)  # Unlike a sum over its threads, this never falls when one ends.
         for thread in Path(f"/proc/{pid}/task").iterdir():
-            with suppress(FileNotFoundError, ProcessLookupError):  # Compiler threads end when they are idle.
-                nanos += 0 if "Compiler" in (thread / "comm").read_text() else int((thread / "schedstat").read_text().split()[0])
-    return nanos / 1e9
+            with suppress(FileNotFoundError, ProcessLookupError):
+                if "Compiler" in (thread / "comm").read_text():
+                    seconds -= int((thread / "schedstat").read_text().split()[0]) / 1e9
+    return seconds
 
 
 def medians(subjects: dict[str, Subject], measure: Callable[[Subject], Sequence[float]], rounds: int,
