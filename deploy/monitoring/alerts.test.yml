@@ -17,14 +17,14 @@ tests:
           - exp_labels: {severity: critical, instance: bad}
             exp_annotations:
               summary: "The proxy bad does not answer scrapes."
-              runbook: docs/troubleshooting.md#bring-back-a-proxy
+              runbook: docs/operate/troubleshooting.md#bring-back-a-proxy
       - alertname: VigilDown
         eval_time: 20m
         exp_alerts:
           - exp_labels: {severity: critical, instance: bad}
             exp_annotations:
               summary: "bad does not answer scrapes."
-              runbook: docs/troubleshooting.md#check-a-silent-node
+              runbook: docs/operate/troubleshooting.md#check-a-silent-node
 
   - interval: 1m
     input_series:
@@ -37,7 +37,7 @@ tests:
           - exp_labels: {severity: critical, instance: bad, master_name: g}
             exp_annotations:
               summary: "The primary of g is down and has not been replaced."
-              runbook: docs/troubleshooting.md#restore-sentinels-failover
+              runbook: docs/operate/troubleshooting.md#restore-sentinels-failover
 
   - interval: 1m
     input_series:
@@ -50,7 +50,7 @@ tests:
           - exp_labels: {severity: critical, instance: bad, master_name: g}
             exp_annotations:
               summary: "SENTINEL CKQUORUM g fails on bad."
-              runbook: docs/troubleshooting.md#restore-sentinels-failover
+              runbook: docs/operate/troubleshooting.md#restore-sentinels-failover
 
   - interval: 1m
     input_series:
@@ -65,7 +65,7 @@ tests:
           - exp_labels: {severity: critical, instance: bad, master_name: g}
             exp_annotations:
               summary: "bad could not fail over g. Run vigil-cli --doctor."
-              runbook: docs/troubleshooting.md#restore-sentinels-failover
+              runbook: docs/operate/troubleshooting.md#restore-sentinels-failover
 
   - interval: 1m
     input_series:
@@ -80,7 +80,7 @@ tests:
           - exp_labels: {severity: warning, instance: bad, master_name: g}
             exp_annotations:
               summary: "A dead Sentinel still counts toward the majority of g."
-              runbook: docs/sentinel.md#replace-members
+              runbook: docs/operate/sentinel.md#replace-members
 
   - interval: 1m
     input_series:
@@ -93,7 +93,7 @@ tests:
           - exp_labels: {severity: warning, instance: bad}
             exp_annotations:
               summary: "bad cannot save its configuration, so it cannot vote."
-              runbook: docs/troubleshooting.md#restore-sentinels-failover
+              runbook: docs/operate/troubleshooting.md#restore-sentinels-failover
 
   - interval: 1m
     input_series:
@@ -106,7 +106,7 @@ tests:
           - exp_labels: {severity: info, instance: bad}
             exp_annotations:
               summary: "bad saw a failover. Its console has the timeline."
-              runbook: docs/troubleshooting.md#find-the-cause-of-a-failover
+              runbook: docs/operate/troubleshooting.md#find-the-cause-of-a-failover
 
   - interval: 1m
     input_series:
@@ -119,7 +119,7 @@ tests:
           - exp_labels: {severity: warning, instance: bad}
             exp_annotations:
               summary: "bad has no link to its primary."
-              runbook: docs/troubleshooting.md#repair-a-replica
+              runbook: docs/operate/troubleshooting.md#repair-a-replica
 
   - interval: 1m
     input_series:
@@ -134,7 +134,7 @@ tests:
           - exp_labels: {severity: warning, instance: bad, slave_state: online}
             exp_annotations:
               summary: "A replica of bad is more than 30 seconds behind."
-              runbook: docs/troubleshooting.md#repair-a-replica
+              runbook: docs/operate/troubleshooting.md#repair-a-replica
 
   - interval: 1m
     input_series:
@@ -148,14 +148,14 @@ tests:
           - exp_labels: {severity: warning, instance: soon}
             exp_annotations:
               summary: "A TLS certificate of soon expires within 14 days."
-              runbook: docs/security.md#renew-a-certificate
+              runbook: docs/operate/security.md#renew-a-certificate
       - alertname: VigilCertificateExpired
         eval_time: 20m
         exp_alerts:
           - exp_labels: {severity: critical, instance: bad}
             exp_annotations:
               summary: "A TLS certificate of bad has expired, so new connections and failovers fail."
-              runbook: docs/security.md#renew-a-certificate
+              runbook: docs/operate/security.md#renew-a-certificate
 
   - interval: 1m
     input_series:
@@ -168,7 +168,7 @@ tests:
           - exp_labels: {severity: warning, instance: bad}
             exp_annotations:
               summary: "bad was demoted and saved writes that the new primary may lack. See vigil_kept_tail in INFO."
-              runbook: docs/saved-writes.md
+              runbook: docs/operate/recovery.md#replay-saved-writes
 
   - interval: 1m
     input_series:
@@ -181,7 +181,7 @@ tests:
           - exp_labels: {severity: critical, instance: bad}
             exp_annotations:
               summary: "The strongly consistent primary bad is not serving."
-              runbook: docs/group-recovery.md#recover-when-most-nodes-are-gone
+              runbook: docs/operate/recovery.md#recover-when-most-nodes-are-gone
 
   - interval: 1m
     input_series:
@@ -194,7 +194,7 @@ tests:
           - exp_labels: {severity: critical, instance: bad}
             exp_annotations:
               summary: "bad refuses clients until a restore or import has finished."
-              runbook: docs/troubleshooting.md#writes-are-refused
+              runbook: docs/operate/troubleshooting.md#writes-are-refused
 
   - interval: 1m
     input_series:
@@ -211,7 +211,7 @@ tests:
           - exp_labels: {severity: critical, instance: bad, state: too-few-replicas}
             exp_annotations:
               summary: "The primary bad refuses writes: too-few-replicas."
-              runbook: docs/troubleshooting.md#errors-that-applications-see
+              runbook: docs/operate/troubleshooting.md#errors-that-applications-see
 
   - interval: 1m
     input_series:
@@ -225,7 +225,7 @@ tests:
           - exp_labels: {severity: critical, instance: bad, err: OOM}
             exp_annotations:
               summary: "bad keeps refusing commands with OOM."
-              runbook: docs/troubleshooting.md#errors-that-applications-see
+              runbook: docs/operate/troubleshooting.md#errors-that-applications-see
 
   - interval: 1m
     input_series:
@@ -240,7 +240,7 @@ tests:
           - exp_labels: {severity: warning, instance: bad}
             exp_annotations:
               summary: "A voter of bad is offline."
-              runbook: docs/group-nodes.md#bring-back-a-node-that-is-down
+              runbook: docs/operate/nodes.md#bring-back-a-node-that-is-down
 
   - interval: 1m
     input_series:
@@ -253,7 +253,7 @@ tests:
           - exp_labels: {severity: critical, instance: bad, master_name: g}
             exp_annotations:
               summary: "bad knows no primary of g. Its log says what it waits for."
-              runbook: docs/group-recovery.md#recover-when-most-nodes-are-gone
+              runbook: docs/operate/recovery.md#recover-when-most-nodes-are-gone
 
   - interval: 1m
     input_series:
@@ -268,7 +268,7 @@ tests:
           - exp_labels: {severity: critical, instance: bad, master_name: g}
             exp_annotations:
               summary: "g would not survive the loss of its primary. Run vigil-cli --doctor."
-              runbook: docs/group-health.md#repair-a-sick-node
+              runbook: docs/operate/troubleshooting.md#repair-a-sick-node
 
   - interval: 1m
     input_series:
@@ -281,7 +281,7 @@ tests:
           - exp_labels: {severity: warning, instance: bad}
             exp_annotations:
               summary: "bad reports that the latest writes are on only one data node, or in only one of two sites. Run vigil status."
-              runbook: docs/witness.md#while-a-data-node-is-away
+              runbook: docs/operate/recovery.md#while-a-data-node-is-away
 
   - interval: 1m
     input_series:
@@ -294,7 +294,7 @@ tests:
           - exp_labels: {severity: warning, instance: bad, state: slow-disk}
             exp_annotations:
               summary: "The group cannot rely on bad: slow-disk. Run vigil-cli --doctor."
-              runbook: docs/group-health.md#repair-a-sick-node
+              runbook: docs/operate/troubleshooting.md#repair-a-sick-node
 
   - interval: 1m
     input_series:
@@ -307,7 +307,7 @@ tests:
           - exp_labels: {severity: warning, instance: bad, master_name: g}
             exp_annotations:
               summary: "The clock of bad differs from the time of g by over a second."
-              runbook: docs/group-reference.md#clocks
+              runbook: docs/operate/group.md#clocks
 
   - interval: 1m
     input_series:
@@ -320,7 +320,7 @@ tests:
           - exp_labels: {severity: warning, instance: bad}
             exp_annotations:
               summary: "The group of bad recovered from a lost majority or site within the last hour, and answered writes may be gone."
-              runbook: docs/group-recovery.md#after-a-loss
+              runbook: docs/operate/recovery.md#after-a-loss
       - alertname: VigilGroupLostWrites
         eval_time: 80m
 
@@ -339,14 +339,14 @@ tests:
           - exp_labels: {severity: warning, instance: bad}
             exp_annotations:
               summary: "bad would refuse a planned switch of sites. vigil status tells why."
-              runbook: docs/sites.md#check-that-a-switch-would-work
+              runbook: docs/operate/sites.md#check-that-a-switch-would-work
       - alertname: VigilStandbyBehind
         eval_time: 5m
         exp_alerts:
           - exp_labels: {severity: warning, instance: bad, site: east}
             exp_annotations:
               summary: "bad sees the standby 300 s behind the active site, east. A forced switch would lose those writes."
-              runbook: docs/sites.md#monitor-the-standby
+              runbook: docs/operate/sites.md#monitor-the-standby
 
   - interval: 1m
     input_series:
@@ -361,7 +361,7 @@ tests:
           - exp_labels: {severity: critical, instance: bad}
             exp_annotations:
               summary: "bad sees slots that are not served."
-              runbook: docs/troubleshooting.md#bring-a-cluster-back
+              runbook: docs/operate/troubleshooting.md#bring-a-cluster-back
 
   - interval: 1m
     input_series:
@@ -376,7 +376,7 @@ tests:
           - exp_labels: {severity: critical, instance: bad}
             exp_annotations:
               summary: "bad cannot write its snapshot or AOF."
-              runbook: docs/persistence.md#failing-disks
+              runbook: docs/operate/persistence.md#failing-disks
 
   - interval: 1m
     input_series:
@@ -393,7 +393,7 @@ tests:
           - exp_labels: {severity: warning, instance: bad}
             exp_annotations:
               summary: "bad uses over 90% of its memory and does not evict."
-              runbook: docs/troubleshooting.md#free-memory
+              runbook: docs/operate/troubleshooting.md#free-memory
 
   - interval: 1m
     input_series:
@@ -406,7 +406,7 @@ tests:
           - exp_labels: {severity: warning, instance: bad}
             exp_annotations:
               summary: "bad is rejecting connections."
-              runbook: docs/troubleshooting.md#make-room-for-connections
+              runbook: docs/operate/troubleshooting.md#make-room-for-connections
 
   - interval: 1m
     input_series:
@@ -427,21 +427,21 @@ tests:
           - exp_labels: {severity: critical, instance: bad}
             exp_annotations:
               summary: "The archive of bad lacks more than a minute of writes."
-              runbook: docs/backup.md#repair-a-backup
+              runbook: docs/operate/backup.md#repair-a-backup
       - alertname: VigilBackupDown
         eval_time: 20m
         exp_alerts:
           - exp_labels: {severity: critical, instance: dead}
             exp_annotations:
               summary: "The backup dead does not answer scrapes."
-              runbook: docs/backup.md#repair-a-backup
+              runbook: docs/operate/backup.md#repair-a-backup
       - alertname: VigilBackupGap
         eval_time: 20m
         exp_alerts:
           - exp_labels: {severity: warning, instance: bad}
             exp_annotations:
               summary: "The archive of bad has a new gap. Run vigil backup list."
-              runbook: docs/backup.md#repair-a-backup
+              runbook: docs/operate/backup.md#repair-a-backup
 
   # Pods that are replaced after ten minutes, and a process that restarts under the same name.
   - interval: 1m
@@ -461,25 +461,25 @@ tests:
           - exp_labels: {severity: critical, job: crashing}
             exp_annotations:
               summary: "The job crashing no longer has a running backup."
-              runbook: docs/backup.md#repair-a-backup
+              runbook: docs/operate/backup.md#repair-a-backup
           - exp_labels: {severity: critical, job: pending}
             exp_annotations:
               summary: "The job pending no longer has a running backup."
-              runbook: docs/backup.md#repair-a-backup
+              runbook: docs/operate/backup.md#repair-a-backup
       - alertname: VigilBackupGap
         eval_time: 65m
         exp_alerts:
           - exp_labels: {severity: warning, job: late, instance: e}
             exp_annotations:
               summary: "The archive of e has a new gap. Run vigil backup list."
-              runbook: docs/backup.md#repair-a-backup
+              runbook: docs/operate/backup.md#repair-a-backup
       - alertname: VigilBackupGap
         eval_time: 110m
         exp_alerts:
           - exp_labels: {severity: warning, instance: f}
             exp_annotations:
               summary: "The archive of f has a new gap. Run vigil backup list."
-              runbook: docs/backup.md#repair-a-backup
+              runbook: docs/operate/backup.md#repair-a-backup
 
   - interval: 1m
     input_series:
@@ -503,39 +503,39 @@ tests:
           - exp_labels: {severity: critical, instance: bad, shard: "d:1"}
             exp_annotations:
               summary: "bad reaches no primary of the shard d:1."
-              runbook: docs/shards.md#give-up-a-lost-shard
+              runbook: docs/operate/shards.md#give-up-a-lost-shard
       - alertname: VigilShardWaiting
         eval_time: 20m
         exp_alerts:
           - exp_labels: {severity: warning, instance: bad}
             exp_annotations:
               summary: "The shard of bad cannot join, or slots cannot move. Run vigil status."
-              runbook: docs/shards.md#watch-or-pause-the-moves
+              runbook: docs/operate/shards.md#watch-or-pause-the-moves
       - alertname: VigilEventsLost
         eval_time: 20m
         exp_alerts:
           - exp_labels: {severity: warning, instance: bad}
             exp_annotations:
               summary: "An event stream of bad has lost events that were not read."
-              runbook: docs/events.md#lost-events
+              runbook: docs/clients/events.md#lost-events
           - exp_labels: {severity: warning, instance: full}
             exp_annotations:
               summary: "An event stream of full has lost events that were not read."
-              runbook: docs/events.md#lost-events
+              runbook: docs/clients/events.md#lost-events
       - alertname: VigilCrossSlotErrors
         eval_time: 20m
         exp_alerts:
           - exp_labels: {severity: warning, instance: bad}
             exp_annotations:
               summary: "bad refuses commands whose keys are in several slots."
-              runbook: docs/shards.md#libraries
+              runbook: docs/operate/shards.md#libraries
       - alertname: VigilShardLost
         eval_time: 20m
         exp_alerts:
           - exp_labels: {severity: warning, instance: bad}
             exp_annotations:
               summary: "bad reports that a shard's keys were given up within the last hour."
-              runbook: docs/shards.md#give-up-a-lost-shard
+              runbook: docs/operate/shards.md#give-up-a-lost-shard
 
   # Targets that change after ten minutes.
   - interval: 1m
@@ -562,23 +562,23 @@ tests:
           - exp_labels: {severity: critical, job: pending}
             exp_annotations:
               summary: "No node in the job pending answers scrapes."
-              runbook: docs/troubleshooting.md#bring-back-a-deployment
+              runbook: docs/operate/troubleshooting.md#bring-back-a-deployment
           - exp_labels: {severity: critical, job: crashing}
             exp_annotations:
               summary: "No node in the job crashing answers scrapes."
-              runbook: docs/troubleshooting.md#bring-back-a-deployment
+              runbook: docs/operate/troubleshooting.md#bring-back-a-deployment
           - exp_labels: {severity: critical, job: shared, master_name: gone}
             exp_annotations:
               summary: "No node of gone in the job shared answers scrapes."
-              runbook: docs/troubleshooting.md#bring-back-a-deployment
+              runbook: docs/operate/troubleshooting.md#bring-back-a-deployment
           - exp_labels: {severity: critical, job: shared, master_name: unwatched}
             exp_annotations:
               summary: "No node of unwatched in the job shared answers scrapes."
-              runbook: docs/troubleshooting.md#bring-back-a-deployment
+              runbook: docs/operate/troubleshooting.md#bring-back-a-deployment
       - alertname: VigilDown
         eval_time: 1h
         exp_alerts:
           - exp_labels: {severity: critical, job: crashing, instance: c, pod: p}
             exp_annotations:
               summary: "c does not answer scrapes."
-              runbook: docs/troubleshooting.md#check-a-silent-node
+              runbook: docs/operate/troubleshooting.md#check-a-silent-node

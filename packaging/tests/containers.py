@@ -14,7 +14,7 @@ from pathlib import Path
 from support import CACHE, CLONE, DEBIAN, TIMEOUT_SECONDS, artifact, commands, eventually, run
 
 ENVIRONMENT = {"PATH": "/usr/local/bin:/usr/sbin:/usr/bin", "VIGIL_HEAP": "240"}
-DOCKER_BUILD, DOCKER_RUN = commands("docs/containers.md#container-image")
+DOCKER_BUILD, DOCKER_RUN = commands("docs/operate/containers.md#container-image")
 
 
 def arguments_of(program: str, line: str) -> list[str]:

@@ -7,7 +7,7 @@ import socket
 from containers import Container
 from support import DEBIAN, InstallTest, artifact, commands, connect, eventually, run
 
-UNPACK, SET_PATH, UP = commands("docs/install.md#archive")
+UNPACK, SET_PATH, UP = commands("docs/start/install.md#archive")
 
 
 class ArchiveTest(InstallTest):

@@ -79,7 +79,7 @@ class ComposeTest(InstallTest):
 
     def test_a_client_follows_a_group_failover(self) -> None:
         ports = [6380, 6381, 6382]
-        choose, up, count, kill = commands("docs/containers.md#docker-compose")
+        choose, up, count, kill = commands("docs/operate/containers.md#docker-compose")
         self.assertRegex(run("sh", "-c", f"{choose}; printenv VIGIL_PASSWORD"), "^[0-9a-f]{48}$")
         *options, action, victim = arguments_of("docker compose", kill)
         self.assertEqual((arguments_of("docker compose", up), action), ([*options, "up", "--wait"], "kill"))

@@ -27,7 +27,7 @@ class DebianTest(InstallTest):
         )
         # Nobody is there to confirm, and only the required packages are in apt's cache.
         (self.root / "etc/apt/apt.conf").write_text("APT::Get::Assume-Yes true;\nAPT::Install-Recommends false;\n")
-        (install,) = blocks("docs/install.md#debian-package")
+        (install,) = blocks("docs/start/install.md#debian-package")
         self.admin.run("sh", "-ec", install.removeprefix("sudo "))
         self.package = "/mnt/" + artifact("*.deb").name
 
@@ -104,7 +104,7 @@ class DebianTest(InstallTest):
         self.assertIn("Valkey contributors", (self.root / "usr/share/doc/vigil/copyright").read_text())
         self.assertIn("valkey-check-aof", self.admin.run("/usr/lib/vigil/bin/compat/valkey-check-aof", "-v"))
         self.assertIn("jemalloc", self.admin.run("redis-server", "--version"))
-        (drop_in,) = blocks("docs/production.md#change-the-unit")
+        (drop_in,) = blocks("docs/operate/sizing.md#change-the-unit")
         (self.directory("root/etc/systemd/system/vigil-server.service.d") / "override.conf").write_text(drop_in)
         units = [f"vigil-{name}.service" for name in ("server", "sentinel", "backup", "proxy")]
         self.assertEqual(self.admin.run("systemd-analyze", "verify", *units), "")

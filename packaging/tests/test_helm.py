@@ -54,7 +54,7 @@ def sidecar_in_notes(release: str, values: str) -> dict[str, Any]:
 class ManifestTest(InstallTest):
     def test_the_sidecar_can_be_pasted_into_a_pod(self) -> None:
         plain = sidecar_in_notes("store", "image.repository=REGISTRY/vigil")
-        (shown,) = blocks("docs/containers.md#connect-the-application")
+        (shown,) = blocks("docs/operate/containers.md#connect-the-application")
         self.assertEqual(yaml.safe_load(shown), plain)
         (proxy,) = plain["initContainers"]
         self.assertEqual({value["httpGet"]["path"] for key, value in proxy.items() if key.endswith("Probe")}, {"/live"})
@@ -101,7 +101,7 @@ class ManifestTest(InstallTest):
         run("helm", "install", "extras", CHART, *options, input=json.dumps(EXTRAS), env=env)
 
     def install_as_in_the_manual(self, plane: ControlPlane) -> None:
-        (install,) = commands("docs/containers.md#kubernetes")
+        (install,) = commands("docs/operate/containers.md#kubernetes")
         run("sh", "-c", install, cwd=CLONE, env=plane.env)
         (pods,) = (each["spec"] for each in plane.objects("statefulsets").values())
         (container,) = pods["template"]["spec"]["containers"]
@@ -285,7 +285,7 @@ class ManifestTest(InstallTest):
         await_replacement(second)
         await_replacement(first)
         self.assertEqual(plane.pods()[witness], old[witness])
-        (restart,) = commands("docs/containers.md#two-copies-and-a-witness")
+        (restart,) = commands("docs/operate/containers.md#two-copies-and-a-witness")
         run("sh", "-c", restart.replace("store-vigil", "vigil"), env=plane.env)
         await_replacement(witness)
 

@@ -18,7 +18,7 @@ def vigil(java, *flags):
 
 class JarTest(InstallTest):
     def test_data_move_between_java_versions(self):
-        serve, check, reply = commands("docs/install.md#runnable-jar")
+        serve, check, reply = commands("docs/start/install.md#runnable-jar")
         (self.scratch / artifact("*.jar").name).symlink_to(artifact("*.jar"))
         for starts, java in enumerate([JAVA_21, JAVA_25], 1):
             terminal = {"cwd": self.scratch, "env": os.environ | {"PATH": f"{java}/bin:{os.defpath}"}}

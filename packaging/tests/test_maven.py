@@ -82,7 +82,7 @@ class MavenTest(InstallTest):
     def run_embedded_group(self, source: Path) -> None:
         (self.scratch / "module-info.java").write_text("module app { requires embed; requires core; }")
         (self.scratch / "App.java").write_text(MODULAR_APP)
-        (repository,), (dependency,) = blocks("docs/install.md#maven"), blocks("docs/embedding.md#add-the-dependency")
+        (repository,), (dependency,) = blocks("docs/start/install.md#maven"), blocks("docs/clients/embedding.md#add-the-dependency")
         (self.scratch / "pom.xml").write_text(POM.format(repository.replace("file:///path/to/target/dist/maven", source.as_uri()), dependency))
         run(*MAVEN, *PURGE, f"{PLUGIN}:build-classpath", "-Dmdep.outputFile=path", cwd=self.scratch)
         path = (self.scratch / "path").read_text()
@@ -135,10 +135,10 @@ class MavenTest(InstallTest):
         self.assertIn("spring-boot-starter-data-redis", output)
 
     def test_the_manual_shows_the_spring_boot_example(self) -> None:
-        dependency, nodes = blocks("docs/spring-boot.md#connect-to-a-group")
+        dependency, nodes = blocks("docs/clients/spring-boot.md#connect-to-a-group")
         self.assertIn("".join(dependency.split()), "".join((EXAMPLE / "pom.xml").read_text().split()))
         self.assertIn(nodes.partition("=")[0] + "=", (EXAMPLE / "src/main/resources/application.properties").read_text())
-        (test,) = blocks("docs/spring-boot.md#tests")
+        (test,) = blocks("docs/clients/spring-boot.md#tests")
         self.assertIn(test.removesuffix("}\n"), next(EXAMPLE.rglob("CartsTest.java")).read_text())
 
     def test_quarkus_reaches_a_group_through_the_proxy(self) -> None:
@@ -153,7 +153,7 @@ class MavenTest(InstallTest):
         main = copy / "src/main/java/app/Main.java"
         imports = ["io.vigil.embed.VigilProxy", "java.util.Map", f"io.{name}.runtime.*"]
         imports += ["io.quarkus.runtime.annotations.QuarkusMain"] if name == "quarkus" else []
-        source = blocks("docs/embedding.md#quarkus-and-micronaut")[block]
+        source = blocks("docs/clients/embedding.md#quarkus-and-micronaut")[block]
         main.write_text("package app;" + "".join(f"import {each};" for each in imports) + source)
         run(CLONE / "vigil", "install")
         run(*MAVEN, "package", f"{PLUGIN}:copy-dependencies", f"-Dvigil.version={jar('embed').parent.name}", cwd=copy)

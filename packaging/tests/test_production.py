@@ -1,4 +1,4 @@
-"""Types the code blocks of docs/production.md into one shell on ./machines, and compares the output with the page."""
+"""Types the code blocks of docs/start/production.md into one shell on ./machines, and compares the output with the page."""
 
 import re
 import select
@@ -60,21 +60,21 @@ class ProductionTest(InstallTest):
         self.paste(*blocks(section))
 
     def test_the_page_leads_to_production_and_back_from_a_loss(self) -> None:
-        self.follow("docs/production.md#install-the-package")
-        self.follow("docs/production.md#create-the-passwords-and-certificates")
-        self.follow("docs/production.md#start-the-nodes")
-        self.follow("docs/production.md#start-the-backup")
-        self.follow("docs/production.md#set-up-alerts")
-        self.follow("docs/production.md#connect-the-application")
+        self.follow("docs/start/production.md#install-the-package")
+        self.follow("docs/start/production.md#create-the-passwords-and-certificates")
+        self.follow("docs/start/production.md#start-the-nodes")
+        self.follow("docs/start/production.md#start-the-backup")
+        self.follow("docs/start/production.md#set-up-alerts")
+        self.follow("docs/start/production.md#connect-the-application")
         self.check_access()
         self.check_shell_without_passwords()
         self.type("promtool query instant http://127.0.0.1:9090 'ALERTS or vector(0)'", "{} => 0 @[...]")
-        self.follow("docs/production.md#rehearse-a-failure")
-        self.follow("docs/production.md#rehearse-a-restore")
+        self.follow("docs/start/production.md#rehearse-a-failure")
+        self.follow("docs/start/production.md#rehearse-a-restore")
         self.type("ssh app1 python3 < visit.py", "1")
-        _, certificates = blocks("docs/production.md#create-the-passwords-and-certificates")
+        _, certificates = blocks("docs/start/production.md#create-the-passwords-and-certificates")
         self.paste(certificates)
-        self.follow("docs/security.md#renew-a-certificate")
+        self.follow("docs/operate/security.md#renew-a-certificate")
         serial = self.type("openssl x509 -in cert.pem -noout -serial | cut -d= -f2")
         self.type(f"{CLI} -h db3 info tls", f"... tls_server_cert_serial:{serial} ...")
         self.lose_every_node_and_restore()
@@ -92,13 +92,13 @@ class ProductionTest(InstallTest):
         checksums = "sudo sha256sum * /etc/default/vigil-backup"
         before = self.type(checksums)
         for section in ("start-the-nodes", "start-the-backup", "set-up-alerts", "connect-the-application"):
-            (write,) = re.findall(r"(?ms)^[^\n]*<<END.*?^END$", "\n".join(blocks(f"docs/production.md#{section}")))
+            (write,) = re.findall(r"(?ms)^[^\n]*<<END.*?^END$", "\n".join(blocks(f"docs/start/production.md#{section}")))
             self.type(f"! (unset REDISCLI_AUTH APP_PASSWORD HTTP_PASSWORD; {write}\n)", "... parameter null or not set")
         self.type(checksums, before)
 
     def lose_every_node_and_restore(self) -> None:
         wipe = "kill -9 $(cat /run/vigil-server.pid); systemctl stop vigil-server; rm -r /var/lib/vigil/* /etc/vigil/*"
         self.type(f"for node in db1 db2 db3; do echo '{wipe}' | ssh $node sudo sh -e; done")
-        stop_backup, restore = blocks("docs/production.md#restore-after-losing-every-node")
-        self.paste(stop_backup, *blocks("docs/production.md#start-the-nodes"), restore)
+        stop_backup, restore = blocks("docs/operate/restore.md#restore-after-losing-every-node")
+        self.paste(stop_backup, *blocks("docs/start/production.md#start-the-nodes"), restore)
         self.type("sudo vigil backup list --from /var/lib/vigil-backup", "... new history ...")

@@ -86,7 +86,7 @@ group:
   # The Service NAME-read leads there from its port 6379, and Sentinel lookups name it for replicas.
   readPort: 0
   # Adds a pod that votes but stores no data, so that server.count can be 2 (or 4). Not with shards.
-  # An upgrade never restarts that pod: its notes have the command. See docs/containers.md.
+  # An upgrade never restarts that pod: its notes have the command. See docs/operate/containers.md.
   witness: false
 
 # The pod of group.witness. It shares server.config and server.usersSecret, and ignores a VIGIL_HEAP in extraEnv.

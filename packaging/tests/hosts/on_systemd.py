@@ -138,7 +138,7 @@ class UnitsTest(PackageTest):
         self.configure("port 379")
         systemctl("start", SERVER, status=1)
         systemctl("stop", SERVER)
-        (drop_in,) = blocks("docs/production.md#change-the-unit")
+        (drop_in,) = blocks("docs/operate/sizing.md#change-the-unit")
         run("systemctl", "edit", "--stdin", SERVER, input=drop_in)
         self.addCleanup(systemctl, "revert", SERVER)
         systemctl("reset-failed")

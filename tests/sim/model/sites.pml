@@ -1,5 +1,5 @@
 /*
- * A group with a standby site (docs/sites.md): the planned switch, FORCE, and the old site's return.
+ * A group with a standby site (docs/operate/sites.md): the planned switch, FORCE, and the old site's return.
  * Run it with ./check.
  *
  * Any node may run for election or restart between any two steps, and any step may be put off forever,

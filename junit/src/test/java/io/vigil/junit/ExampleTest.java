@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import redis.clients.jedis.Jedis;
 
-/** The example of docs/embedding.md#junit. */
+/** The example of docs/clients/embedding.md#junit. */
 class ExampleTest {
   @RegisterExtension static final VigilExtension<VigilServer> vigil = VigilExtension.server();
 

@@ -77,7 +77,7 @@ class ManualExamplesTest {
   void handWrittenClientsReachTheirServers() throws Exception {
     try (var group = VigilGroup.builder().selfManaged().password("secret").start();
         var old = VigilServer.start()) {
-      compile("docs/spring-boot.md#hand-written-configuration")
+      compile("docs/clients/spring-boot.md#hand-written-configuration")
           .withPropertyValues(
               "vigil.nodes=" + String.join(",", group.sentinelAddresses()),
               "spring.data.redis.password=secret",
@@ -99,14 +99,14 @@ class ManualExamplesTest {
   void theUserOfTheProductionGuideCanClearACache() throws Exception {
     Path certificate = StarterTest.certificate(folder, "node");
     String rules =
-        blocks("docs/production.md#start-the-nodes")
+        blocks("docs/start/production.md#start-the-nodes")
             .replaceFirst("(?s).*\nuser (app on >)\\S+([^\n]*).*", "$1secret$2");
     int port;
     try (ServerSocket probe = new ServerSocket(0)) {
       port = probe.getLocalPort();
     }
     List<String> properties =
-        blocks("docs/production.md#with-spring-boot")
+        blocks("docs/start/production.md#with-spring-boot")
             .replace("db1,db2,db3", "127.0.0.1:" + port)
             .replace("file:ca.pem", certificate.toUri().toString())
             .lines()

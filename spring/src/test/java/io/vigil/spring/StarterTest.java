@@ -43,7 +43,7 @@ import org.springframework.test.util.ReflectionTestUtils;
 import reactor.core.publisher.Mono;
 import redis.clients.jedis.Jedis;
 
-/** Covers docs/spring-boot.md#passwords-and-tls. */
+/** Covers docs/clients/spring-boot.md#passwords-and-tls. */
 @Tag("extended")
 class StarterTest {
   private static final String ABSENT = "vigil.nodes=127.0.0.1:1";
@@ -141,7 +141,7 @@ class StarterTest {
     }
   }
 
-  /** The bean of docs/any-node.md#health-checks, with the imports of this version of Boot. */
+  /** The bean of docs/clients/connect.md#health-checks, with the imports of this version of Boot. */
   private static URLClassLoader compileDocumentedCheck(Path folder) throws IOException {
     String source =
         """
@@ -154,7 +154,7 @@ class StarterTest {
                 SpringBootVersion.getVersion().startsWith("3.")
                     ? "actuate.health"
                     : "health.contributor",
-                Files.readString(inClone("docs/any-node.md"))
+                Files.readString(inClone("docs/clients/connect.md"))
                     .replaceFirst("(?s).*?```java(.*?)```.*", "$1"));
     Path file = Files.writeString(folder.resolve("Check.java"), source);
     assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, "-proc:none", "" + file))

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 /** Keeps the manual complete, and in agreement with the files that it describes. */
 class ManualTest {
   private static final Path CLONE = Path.of("../..").toAbsolutePath().normalize();
-  private static final Path TROUBLESHOOTING = CLONE.resolve("docs/troubleshooting.md");
+  private static final Path TROUBLESHOOTING = CLONE.resolve("docs/operate/troubleshooting.md");
 
   /** The archive and the Debian package have only the files that packaging/manual-files names. */
   @Test

@@ -5,7 +5,7 @@ import java.util.Set;
 
 /**
  * The property that the event loop of a group's node waits for no fsync, rename, deletion or
- * background job. The exceptions are those that docs/group-reference.md lists.
+ * background job. The exceptions are those that docs/operate/group.md#group-reference lists.
  */
 final class DiskWaits {
   private static final String CORE = "io.vigil.core.";

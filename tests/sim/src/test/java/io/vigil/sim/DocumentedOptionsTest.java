@@ -15,8 +15,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Runs each option of docs/sentinel.md#options and the lines of docs/guarantees.md#strong-mode with
- * the users of docs/security.md#replicas-and-sentinels, under Sentinel and in a cluster.
+ * Runs each option of docs/operate/sentinel.md#options and the lines of docs/concepts/guarantees.md#strong-mode with
+ * the users of docs/operate/security.md#replicas-and-sentinels, under Sentinel and in a cluster.
  */
 @Tag("extended")
 class DocumentedOptionsTest {

@@ -404,7 +404,7 @@ class FileAgreementTest {
     assertPasswords("app");
   }
 
-  /** See docs/group-passwords.md#disable-the-default-user. */
+  /** See docs/operate/security.md#disable-the-default-user. */
   @Test
   void oneRolloutIntroducesAMasteruserAndDisablesTheDefaultUser() {
     OneLineGroup group = start("requirepass first-word");

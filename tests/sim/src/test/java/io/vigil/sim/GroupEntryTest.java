@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The ways into a self-managed group and out of it that docs/migration.md describes. */
+/** The ways into a self-managed group and out of it that docs/start/migrate.md describes. */
 final class GroupEntryTest {
   private static final String LINE = OneLineGroup.line(3) + "\n";
   private static final String OLD = "10.0.2.1";

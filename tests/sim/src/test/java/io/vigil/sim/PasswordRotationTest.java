@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The manual's procedure for changing a password, and old files afterwards. It includes
- * docs/security.md#change-the-password-outside-a-group.
+ * docs/operate/security.md#change-the-password-outside-a-group.
  */
 @Tag("extended")
 class PasswordRotationTest {
@@ -189,7 +189,7 @@ class PasswordRotationTest {
     assertThat(proxy.call("AUTH", OLD)).startsWith("WRONGPASS");
   }
 
-  /** Runs the block of docs/security.md that starts so. */
+  /** Runs the block of docs/operate/security.md that starts so. */
   private void follow(String start, String password, List<SimMachine> machines) throws IOException {
     String block =
         DocumentedOptionsTest.block("security.md", start).replace("OLD", OLD).replace("NEW", NEW);

@@ -1,2 +1,2 @@
-/** {@code vigil backup}: continuous backup and point-in-time restore. See docs/backup.md. */
+/** {@code vigil backup}: continuous backup and point-in-time restore. See docs/operate/backup.md. */
 package io.vigil.backup;

@@ -25,7 +25,7 @@ import java.util.List;
  * <p>Some directives steer what this version does not have. Their initial values are taken, and so
  * is any value that changes nothing; a value that asks for the missing thing is refused (see {@link
  * #refuseWhatIsMissing}). Some have no meaning on a Java virtual machine (the defragmenter,
- * jemalloc, transparent huge pages); they are kept and shown, and docs/configuration.md lists them.
+ * jemalloc, transparent huge pages); they are kept and shown, and docs/reference/configuration.md lists them.
  *
  * <p>Read a directive where it is used. For a value that is costly to derive, use {@link
  * ConfigRegistry#follow}.
@@ -495,7 +495,7 @@ public final class Settings {
   public final NumberDirective slowlogEntryMaxStringLen =
       groupWide(number("slowlog-entry-max-string-len", 1, LONG_MAX, 128).clamped(1, INT_MAX));
 
-  // ---- Vigil's own; each field's Javadoc is its description in docs/configuration.md
+  // ---- Vigil's own; each field's Javadoc is its description in docs/reference/configuration.md
 
   /** The HTTP port for Prometheus metrics, health checks and the web console. 0 disables it. */
   public final NumberDirective vigilHttpPort = number("vigil-http-port", 0, 65_535, 0);
@@ -612,12 +612,12 @@ public final class Settings {
 
   /**
    * The prefixes of the keys whose reads the group's proxies may answer from their [near
-   * cache](near-cache.md).
+   * cache](../clients/near-cache.md).
    */
   public final KeyPrefixes vigilGroupNearCache =
       groupWide(declare(new KeyPrefixes("vigil-group-near-cache")));
 
-  /** A stream, the [key events](events.md) that become its entries, and a key pattern. */
+  /** A stream, the [key events](../clients/events.md) that become its entries, and a key pattern. */
   public final EventRules vigilEventStream =
       groupWide(declare(new EventRules("vigil-event-stream")));
 

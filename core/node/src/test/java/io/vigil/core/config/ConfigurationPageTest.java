@@ -12,9 +12,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** Generates the tables of {@code docs/configuration.md} and checks that the page is current. */
+/** Generates the tables of {@code docs/reference/configuration.md} and checks that the page is current. */
 class ConfigurationPageTest {
-  private static final Path PAGE = Path.of("../../docs/configuration.md");
+  private static final Path PAGE = Path.of("../../docs/reference/configuration.md");
   private static final Path SOURCE =
       Path.of("../base/src/main/java/io/vigil/core/config/Settings.java");
   private static final String REGENERATE = "VIGIL_WRITE_PAGES=yes dev/quick test PageTest";
@@ -30,7 +30,7 @@ class ConfigurationPageTest {
       A directive with the scope `group` is replicated to all nodes, in a group or with
       `vigil-shared-state yes`. One with the scope `node` must be set on each node.
 
-      | Directive | Default | Range | CONFIG SET | [Scope](adr/0029-shared-state.md) | Meaning |
+      | Directive | Default | Range | CONFIG SET | [Scope](../adr/0029-shared-state.md) | Meaning |
       |---|---|---|---|---|---|
       """;
   private static final String REDIS_HEADING =
@@ -39,10 +39,10 @@ class ConfigurationPageTest {
       ## Redis and Valkey directives
 
       These mean what they do in `redis.conf` or `valkey.conf`, apart from the exceptions above.
-      `appendonly` is `yes` if you set [neither it nor `save`](persistence.md#the-default).
+      `appendonly` is `yes` if you set [neither it nor `save`](../operate/persistence.md#the-default).
       Changing a protected directive at runtime requires `enable-protected-configs`.
 
-      | Directive | Default | Range | CONFIG SET | [Scope](adr/0029-shared-state.md) |
+      | Directive | Default | Range | CONFIG SET | [Scope](../adr/0029-shared-state.md) |
       |---|---|---|---|---|
       """;
 
@@ -55,7 +55,7 @@ class ConfigurationPageTest {
       Files.writeString(PAGE, expected);
     }
     assertThat(Files.readString(PAGE))
-        .withFailMessage("docs/configuration.md is out of date. Run: %s", REGENERATE)
+        .withFailMessage("docs/reference/configuration.md is out of date. Run: %s", REGENERATE)
         .isEqualTo(expected);
   }
 

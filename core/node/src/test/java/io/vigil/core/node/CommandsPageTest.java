@@ -18,7 +18,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /**
- * Keeps {@code docs/commands.md} what the declarations say. Who adds a command writes the page anew
+ * Keeps {@code docs/reference/commands.md} what the declarations say. Who adds a command writes the page anew
  * by running this test with {@code VIGIL_WRITE_PAGES=yes} in the environment.
  */
 class CommandsPageTest {
@@ -33,14 +33,14 @@ class CommandsPageTest {
 
       ## Vigil's own commands
 
-      CONSISTENCY manages a [group](group.md) or [strong mode](guarantees.md#strong-mode).
-      SHARDS exists on the nodes of [shards](shards.md). Their HELP subcommands show the arguments.
+      CONSISTENCY manages a [group](../start/try-it.md) or [strong mode](../concepts/guarantees.md#strong-mode).
+      SHARDS exists on the nodes of [shards](../operate/shards.md). Their HELP subcommands show the arguments.
       The other commands are internal to `vigil import`, restores and slot moves.
 
       | Command | Purpose |
       |---|---|
       %s
-      A node of a group also answers the [SENTINEL lookups](any-node.md#sentinel-clients) of clients.
+      A node of a group also answers the [SENTINEL lookups](../clients/connect.md#sentinel-clients) of clients.
 
       ## Commands of the bundled modules
 
@@ -61,7 +61,7 @@ class CommandsPageTest {
       %s
       ## Missing from newer releases
 
-      Vigil reads [the files](persistence.md#file-compatibility) of Redis 8.12 and Valkey 9.2, but lacks these commands of theirs:
+      Vigil reads [the files](../operate/persistence.md#file-compatibility) of Redis 8.12 and Valkey 9.2, but lacks these commands of theirs:
 
       - Redis 8.12: BLESS, BITRANGEINTARRAY, ZMOVE, BZMOVE, ZMOVEMEMBER, the commands for the TTLs of set members, such as SEXPIRE and STTL, and the new options of the `CMS` commands.
       - Valkey 9.2: the `PH` commands of path hashes, ACL SETROLE, GETROLE, DELROLE, ROLES and DIGEST, CONFIG INFO, Valkey's form of HOTKEYS, and the new options of EXEC, MOVE, SISMEMBER and ZRANGE.
@@ -199,13 +199,13 @@ class CommandsPageTest {
 
   @Test
   void thePageIsCurrent() throws IOException {
-    Path file = Path.of("../..", "docs", "commands.md");
+    Path file = Path.of("../..", "docs/reference/commands.md");
     String page = page();
     if ("yes".equals(System.getenv("VIGIL_WRITE_PAGES"))) {
       Files.writeString(file, page);
     }
     assertThat(Files.readString(file))
-        .as("docs/commands.md; to write it: VIGIL_WRITE_PAGES=yes dev/quick test CommandsPage")
+        .as("docs/reference/commands.md; to write it: VIGIL_WRITE_PAGES=yes dev/quick test CommandsPage")
         .isEqualTo(page);
   }
 }

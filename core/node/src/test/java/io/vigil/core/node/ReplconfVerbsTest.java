@@ -27,7 +27,7 @@ class ReplconfVerbsTest {
   @Test
   void theCodeMapListsEveryVerbWithItsRight() throws IOException {
     Map<String, String> listed = new HashMap<>();
-    Files.readAllLines(Path.of("../../docs/code-map.md")).stream()
+    Files.readAllLines(Path.of("../../docs/internals/code-map.md")).stream()
         .dropWhile(line -> !line.startsWith("| REPLCONF verb"))
         .skip(2)
         .takeWhile(line -> line.startsWith("|"))

@@ -23,8 +23,8 @@ import redis.clients.jedis.JedisSentinelPool;
 import redis.clients.jedis.RedisClusterClient;
 
 /**
- * Stock clients and what is embedded. It has the examples of docs/embedding.md#proxy,
- * docs/embedding.md#server, docs/embedding.md#group and docs/embedding.md#sentinel-and-cluster,
+ * Stock clients and what is embedded. It has the examples of docs/clients/embedding.md#proxy,
+ * docs/clients/embedding.md#server, docs/clients/embedding.md#group and docs/clients/embedding.md#sentinel-and-cluster,
  * word for word.
  */
 class EmbeddedClientIT {
@@ -35,7 +35,7 @@ class EmbeddedClientIT {
   void theExamplesOfThePageAreOurs() throws Exception {
     // packaging/tests/test_maven.py builds and runs that section's examples with their frameworks.
     String page =
-        Files.readString(Path.of("../../docs/embedding.md"))
+        Files.readString(Path.of("../../docs/clients/embedding.md"))
             .replaceFirst("(?s)### Quarkus and Micronaut\n.*?\n## ", "## ");
     String sources =
         Files.readString(Path.of("src/test/java/io/vigil/it/clients/EmbeddedClientIT.java"))

@@ -137,7 +137,7 @@ class FieldNamesIT {
 
   /** The names in the manual's table, where {@code *} stands for any text. */
   private static List<Pattern> listed() throws IOException {
-    String page = Files.readString(Programs.root().resolve("docs/differences.md"));
+    String page = Files.readString(Programs.root().resolve("docs/reference/differences.md"));
     String table = page.split("### Missing names", 2)[1].split("\n#", 2)[0];
     return Pattern.compile("`([a-z*][\\w*-]+)`")
         .matcher(table.substring(table.indexOf('|')))

@@ -83,7 +83,7 @@ class OwnNodeEndsIT {
     return ServerProcess.run(folder, List.of(), List.of("haproxy", "-db", "-f", "haproxy.cfg"));
   }
 
-  /** docs/any-node.md names them. */
+  /** docs/clients/connect.md names them. */
   @Test
   void afterACrashTheseLibrariesResend() throws IOException {
     try (DataNode node = DataNode.ours(folder);

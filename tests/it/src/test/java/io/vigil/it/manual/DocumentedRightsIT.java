@@ -61,9 +61,9 @@ class DocumentedRightsIT {
   void readTables() throws IOException {
     for (String section :
         List.of(
-            "docs/security.md#rules-for-applications",
-            "docs/security.md#backup-and-restore",
-            "docs/tools.md#rights")) {
+            "docs/operate/security.md#rules-for-applications",
+            "docs/reference/rights.md#backup-and-restore",
+            "docs/reference/rights.md#doctor-and-verify")) {
       ROW.matcher(Page.read(section).text())
           .results()
           .forEach(row -> rules.put(row.group(1), " " + row.group(2).replace("\\|", "|")));
@@ -133,7 +133,7 @@ class DocumentedRightsIT {
   }
 
   private void turnOnStrongMode() throws IOException {
-    String lines = Page.read("docs/guarantees.md#strong-mode").blocks().getFirst().lines();
+    String lines = Page.read("docs/concepts/guarantees.md#strong-mode").blocks().getFirst().lines();
     for (VigilServer server : servers) {
       ok(server.port(), "CONFIG SET " + lines.strip().replace('\n', ' '));
     }

@@ -16,8 +16,8 @@ class EventTasksIT {
     try (Terminal terminal = new Terminal(folder)) {
       terminal.run("vigil-server --save '' > server.log &");
       terminal.await("vigil-cli ping");
-      terminal.follow("docs/events.md#run-a-delayed-job");
-      terminal.follow("docs/events.md#who-deleted-this-key");
+      terminal.follow("docs/clients/events.md#run-a-delayed-job");
+      terminal.follow("docs/clients/events.md#who-deleted-this-key");
     }
   }
 }

@@ -7,7 +7,7 @@ import java.nio.file.Files;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Starts a group in each way that docs/group.md shows. */
+/** Starts a group in each way that docs/start/try-it.md shows. */
 @Tag("slow")
 @Tag("peer")
 class GroupSetUpIT extends OperatorTasks {
@@ -44,7 +44,7 @@ class GroupSetUpIT extends OperatorTasks {
   @Test
   void threeLinesMakeAGroup() throws IOException {
     terminal.run("machine db1 db2 db3; truncate -s 0 db?/etc/vigil/vigil.conf");
-    terminal.steps("docs/group.md#set-it-up").configure("db1 db2 db3").run("start db1 db2 db3");
+    terminal.steps("docs/start/try-it.md#start-a-group-by-hand").configure("db1 db2 db3").run("start db1 db2 db3");
     terminal.run(
         """
         vigil status -h db1 --wait
@@ -61,7 +61,7 @@ class GroupSetUpIT extends OperatorTasks {
   @Test
   void behindNat() throws IOException {
     Files.writeString(
-        folder.resolve("vigil.conf"), terminal.steps("docs/group.md#nat-and-mapped-ports").text());
+        folder.resolve("vigil.conf"), terminal.steps("docs/operate/nodes.md#nat-and-mapped-ports").text());
     terminal.run("machine db1 db2 db3\n" + NAT);
     terminal.run(
         """
@@ -94,7 +94,7 @@ class GroupSetUpIT extends OperatorTasks {
         for n in 1 2 3; do ip -n db$n address add fd00::$n/64 dev eth0 nodad; done
         """);
     terminal
-        .steps("docs/group.md#ipv6")
+        .steps("docs/operate/nodes.md#ipv6")
         .configure("db1 db2 db3")
         .run("start db1 db2 db3; vigil status -h fd00::1 --wait")
         .rest();

@@ -16,17 +16,17 @@ class GroupTasksIT extends OperatorTasks {
     install("db1 db2 db3");
     startGroup();
     fill("db1");
-    terminal.follow("docs/group-operations.md#about-the-examples");
+    terminal.follow("docs/operate/group.md#about-the-examples");
     rotatePassword("db1 db2 db3");
     terminal.run("redis-cli -e -h db1 acl setuser app on '>OLD_APP_SECRET' +@all; lead db1");
-    terminal.follow("docs/group-passwords.md#rotate-a-users-password");
-    terminal.follow("docs/group-operations.md#change-a-setting");
-    terminal.follow("docs/group-operations.md#change-the-durability");
-    terminal.follow("docs/group-operations.md#add-memory");
-    terminal.follow("docs/group-passwords.md#after-a-leak");
-    terminal.steps("docs/group-operations.md#change-the-primary").next(2).run("lead db3").rest();
+    terminal.follow("docs/operate/security.md#rotate-a-users-password");
+    terminal.follow("docs/operate/group.md#change-a-setting");
+    terminal.follow("docs/operate/group.md#change-the-durability");
+    terminal.follow("docs/operate/group.md#add-memory");
+    terminal.follow("docs/operate/security.md#after-a-leak");
+    terminal.steps("docs/operate/group.md#change-the-primary").next(2).run("lead db3").rest();
     terminal.run("echo requirepass FRESH_SECRET | configure db1 db2 db3");
-    terminal.follow("docs/group-upgrade.md#stop-and-start-the-whole-group");
+    terminal.follow("docs/operate/group.md#stop-and-start-the-whole-group");
     assertThat(terminal.run("redis-cli -h db2 dbsize")).isEqualTo("1000");
   }
 
@@ -39,24 +39,24 @@ class GroupTasksIT extends OperatorTasks {
     loseMajority();
     stopScript();
     terminal.run("crash db3; cp -a db3/var/lib/vigil snapshot");
-    terminal.follow("docs/group-nodes.md#bring-back-a-node-that-is-down");
+    terminal.follow("docs/operate/nodes.md#bring-back-a-node-that-is-down");
     terminal.run(
         "redis-cli -e -h db1 append greeting !; destroy db3; cp -a snapshot/. db3/var/lib/vigil");
-    terminal.follow("docs/group-copies.md#a-disk-that-is-rolled-back");
+    terminal.follow("docs/operate/nodes.md#a-disk-that-is-rolled-back");
     assertThat(terminal.run("redis-cli -h db3 get greeting")).isEqualTo("hello!");
   }
 
   private void repairSickNode() throws IOException {
     terminal.run("drop db3 'ip saddr { db1, db2 } meta length > 1200'");
     terminal.await("redis-cli -h db1 info | grep db3:6379,state=loses-packets");
-    terminal.steps("docs/group-health.md#repair-a-sick-node").next(2).run("heal db3").rest();
+    terminal.steps("docs/operate/troubleshooting.md#repair-a-sick-node").next(2).run("heal db3").rest();
   }
 
   private void loseMajority() throws IOException {
     terminal.run("destroy db2 db1");
-    terminal.follow("docs/group-recovery.md#choose-among-several-survivors");
-    terminal.follow("docs/group-recovery.md#recover-when-most-nodes-are-gone");
-    terminal.follow("docs/group-recovery.md#after-a-loss");
+    terminal.follow("docs/operate/recovery.md#choose-among-several-survivors");
+    terminal.follow("docs/operate/recovery.md#recover-when-most-nodes-are-gone");
+    terminal.follow("docs/operate/recovery.md#after-a-loss");
   }
 
   private void stopScript() throws IOException {
@@ -65,7 +65,7 @@ class GroupTasksIT extends OperatorTasks {
             + " greeting &");
     terminal.await("redis-cli -h db1 ping | grep BUSY");
     terminal
-        .steps("docs/group-operations.md#stop-a-script-that-does-not-end")
+        .steps("docs/operate/recovery.md#stop-a-script-that-does-not-end")
         .next(3)
         .run("ssh db1 systemctl restart vigil-server")
         .rest();
@@ -76,13 +76,13 @@ class GroupTasksIT extends OperatorTasks {
     install("db1 db2 db3 db4 db5 stage1 stage2 stage3 new1 new2 new3");
     startGroup();
     fill("db1");
-    terminal.steps("docs/group-nodes.md#grow-to-five-nodes").configure("db4 db5").rest();
-    terminal.follow("docs/group-nodes.md#remove-nodes");
-    terminal.steps("docs/group-nodes.md#replace-a-node").run("destroy db4").configure("db4").rest();
+    terminal.steps("docs/operate/nodes.md#grow-to-five-nodes").configure("db4 db5").rest();
+    terminal.follow("docs/operate/nodes.md#remove-nodes");
+    terminal.steps("docs/operate/nodes.md#replace-a-node").run("destroy db4").configure("db4").rest();
 
     terminal.run("cp -a db2/var/lib/vigil stage1/var/lib");
     terminal
-        .steps("docs/group-copies.md#clone-a-group-for-staging")
+        .steps("docs/operate/nodes.md#clone-a-group-for-staging")
         .configure("stage1 stage2 stage3")
         .rest();
     String id = groupId("db1");
@@ -97,7 +97,7 @@ class GroupTasksIT extends OperatorTasks {
           cp -a ${move%:*}/var/lib/vigil ${move#*:}/var/lib
         done
         """);
-    terminal.steps("docs/group-copies.md#move-a-group").configure("new1 new2 new3").rest();
+    terminal.steps("docs/operate/nodes.md#move-a-group").configure("new1 new2 new3").rest();
     assertThat(groupId("new2")).isEqualTo(id);
     assertThat(terminal.run("redis-cli -h new2 dbsize")).isEqualTo("1000");
   }

@@ -7,7 +7,7 @@ import java.io.IOException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Follows docs/migration.md from a Redis server into a group. */
+/** Follows docs/start/migrate.md from a Redis server into a group. */
 @Tag("slow")
 @Tag("peer")
 class MigrationTasksIT extends OperatorTasks {
@@ -19,7 +19,7 @@ class MigrationTasksIT extends OperatorTasks {
     install("db1 db2 db3");
     startOldServer();
     terminal
-        .steps("docs/migration.md#from-one-live-server")
+        .steps("docs/start/migrate.md#from-one-live-server")
         .configure("db1 db2 db3")
         .run("start db1 db2 db3")
         .rest();
@@ -29,11 +29,11 @@ class MigrationTasksIT extends OperatorTasks {
             + OLD
             + "acl setuser default '>OLD_PASSWORD'; vigil status -h db1 --wait");
     countAndReset();
-    terminal.steps("docs/migration.md#import").typing("cutover").rest();
+    terminal.steps("docs/start/migrate.md#import").typing("cutover").rest();
     countAndReset();
     abortAndRepeatWithFewestRights();
 
-    Steps stopped = terminal.steps("docs/migration.md#without-psync").next();
+    Steps stopped = terminal.steps("docs/start/migrate.md#without-psync").next();
     countAndReset();
     terminal.run(OLD + "del cart:17; " + OLD + "--rdb shard1.rdb; " + OLD + "flushall");
     terminal.run(OLD + "set cart:17 x; " + OLD + "--rdb shard2.rdb; gzip shard2.rdb");
@@ -42,14 +42,14 @@ class MigrationTasksIT extends OperatorTasks {
   }
 
   private void abortAndRepeatWithFewestRights() throws IOException {
-    String rights = Page.read("docs/import-reference.md#what-it-needs").blocks().getFirst().lines();
+    String rights = Page.read("docs/reference/rights.md#import").blocks().getFirst().lines();
     terminal.run("echo 'acl setuser importer on >OLD_PASSWORD " + rights + "' | " + OLD);
     String command =
         "vigil import --from redis://importer@old1:6379 --to redis://db1:6379 --cutover-when now";
     terminal.run(command + " &");
     terminal.await("redis-cli -h db1 info | grep vigil_import_closed:1");
     terminal.run("kill -KILL $!; wait $! || true");
-    terminal.follow("docs/migration.md#if-something-fails");
+    terminal.follow("docs/start/migrate.md#if-something-fails");
     terminal.run("touch now; " + command);
     countAndReset();
   }

@@ -65,7 +65,7 @@ abstract class OperatorTasks {
   }
 
   void startBackup() throws IOException {
-    Terminal.Steps steps = terminal.steps("docs/backup.md#start-a-backup");
+    Terminal.Steps steps = terminal.steps("docs/operate/backup.md#start-a-backup");
     steps.run("cat > /etc/default/vigil-backup <<'END'\n" + steps.text() + "END").next();
     steps.await("curl -sf 127.0.0.1:9122/ready").rest();
   }
@@ -73,7 +73,7 @@ abstract class OperatorTasks {
   void flushAndUndo(String event) throws IOException {
     terminal.run("redis-cli -e -h db2 flushall");
     terminal.run("redis-cli -e -h db2 set a 1; redis-cli -e -h db2 set b 2");
-    terminal.steps("docs/backup.md#undo-a-mistake").with("FLUSHALL", event).typing("yes").rest();
+    terminal.steps("docs/operate/restore.md#undo-a-mistake").with("FLUSHALL", event).typing("yes").rest();
   }
 
   void flushAndRestoreFile() throws IOException {
@@ -81,7 +81,7 @@ abstract class OperatorTasks {
   }
 
   void flushAndRestoreFile(boolean losesDirectory) throws IOException {
-    Terminal.Steps steps = terminal.steps("docs/backup.md#restore-a-file-at-startup").next();
+    Terminal.Steps steps = terminal.steps("docs/operate/restore.md#restore-a-file-at-startup").next();
     steps.run("redis-cli -e -h db1 flushall").next();
     if (losesDirectory) {
       steps.run("rm -r db1/var/lib/vigil/*");
@@ -91,9 +91,9 @@ abstract class OperatorTasks {
 
   /** Restarts the first group, whose files are the ones that count. */
   void rotatePassword(String machines) throws IOException {
-    Terminal.Steps steps = terminal.steps("docs/group-passwords.md#rotate-the-groups-password");
+    Terminal.Steps steps = terminal.steps("docs/operate/security.md#rotate-the-groups-password");
     steps.next().configure(machines);
-    terminal.follow("docs/group-upgrade.md#restart-or-upgrade");
+    terminal.follow("docs/operate/group.md#restart-or-upgrade");
     steps.run("[ $(redis-cli -h db1 ping) = PONG ]").rest();
   }
 }

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Runs the walkthroughs of {@code vigil up} in a terminal and compares the output with the pages.
  * No other test uses the default ports; if something else on the machine does, all ports are
- * shifted. Covers docs/sentinel.md#try-a-failover and docs/cluster.md#try-it.
+ * shifted. Covers docs/operate/sentinel.md#try-a-failover and docs/operate/cluster.md#try-it.
  */
 @Tag("alone") // `vigil up` uses short timeouts, which a busy neighbour can trip
 @Tag("default-heap")
@@ -60,8 +60,8 @@ class ReadmeIT {
     String readme = Page.read("README.md").text();
     String pages =
         readme.substring(readme.indexOf("\n## "), readme.indexOf("\n## Connect"))
-            + Page.read("docs/sentinel.md").text()
-            + Page.read("docs/cluster.md").text();
+            + Page.read("docs/operate/sentinel.md").text()
+            + Page.read("docs/operate/cluster.md").text();
     List<MatchResult> steps = STEP.matcher(pages).results().toList();
     assertThat(steps).as("the group, Sentinel and cluster steps").hasSize(3);
     return steps;

@@ -104,7 +104,7 @@ class RecoveryIT {
     }
   }
 
-  // ---- docs/group-operations.md and docs/persistence.md
+  // ---- docs/operate/group.md and docs/operate/persistence.md
 
   private void loseDisks(List<Node> nodes) throws IOException {
     deployment.destroy(nodes);
@@ -142,7 +142,7 @@ class RecoveryIT {
     healAndReplay(east(), discarded);
   }
 
-  // ---- docs/sites.md
+  // ---- docs/operate/sites.md
 
   private void disaster() throws IOException {
     deployment.cut();
@@ -201,7 +201,7 @@ class RecoveryIT {
     west().getFirst().insist("CONSISTENCY SWITCH east");
   }
 
-  // ---- docs/saved-writes.md
+  // ---- docs/operate/recovery.md#replay-saved-writes
 
   private void healAndReplay(List<Node> losers, Map<String, String> discarded) throws IOException {
     List<Path> earlier = savedFiles(losers);
@@ -239,7 +239,7 @@ class RecoveryIT {
     }
   }
 
-  // ---- docs/shards.md
+  // ---- docs/operate/shards.md
 
   private void loseShard() throws IOException {
     long beforeMs = backup.awaitNow();
@@ -265,7 +265,7 @@ class RecoveryIT {
     restore(beforeMs);
   }
 
-  // ---- docs/backup.md
+  // ---- docs/operate/backup.md
 
   private void startBackup() {
     backup.start(east().getFirst().listedPort(), deployment.toolOptions(east().getFirst()));

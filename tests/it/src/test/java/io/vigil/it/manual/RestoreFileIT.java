@@ -54,7 +54,7 @@ class RestoreFileIT extends OperatorTasks {
   @ValueSource(booleans = {false, true})
   void strongMode(boolean losesDirectory) throws IOException {
     installServers("db1 db2 db3", "");
-    terminal.steps("docs/guarantees.md#strong-mode").configure("db1 db2 db3");
+    terminal.steps("docs/concepts/guarantees.md#strong-mode").configure("db1 db2 db3");
     startUnderSentinels("db2 db3");
     terminal.await("redis-cli -h db1 info replication | grep vigil_voters:3");
     fill("db1");
@@ -103,7 +103,7 @@ class RestoreFileIT extends OperatorTasks {
 
   /** Takes the two blocks that the page offers for these modes. The key is in db1's slots. */
   private void copyThenOverwrite() throws IOException {
-    List<Page.Block> blocks = Page.read("docs/backup.md#restore-a-file-at-startup").blocks();
+    List<Page.Block> blocks = Page.read("docs/operate/restore.md#restore-a-file-at-startup").blocks();
     terminal.run("redis-cli -e -h db1 set b copied");
     terminal.run(blocks.getFirst().lines());
     terminal.run("cp copy.rdb db1/var/lib/vigil; redis-cli -e -h db1 set b wrong");

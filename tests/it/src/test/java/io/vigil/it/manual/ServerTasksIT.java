@@ -42,11 +42,11 @@ class ServerTasksIT {
 
   @Test
   void oneServer() throws IOException {
-    terminal.follow("docs/configuration.md#change-a-setting");
-    terminal.follow("docs/persistence.md#check-and-repair");
+    terminal.follow("docs/reference/configuration.md#change-a-setting");
+    terminal.follow("docs/operate/persistence.md#check-and-repair");
     terminal.run("printf '*1\\r\\n?damage\\r\\n' >> $dir/appendonlydir/*.incr.aof");
-    terminal.follow("docs/persistence.md#repair-an-aof");
-    terminal.follow("docs/persistence.md#file-compatibility");
+    terminal.follow("docs/operate/persistence.md#repair-an-aof");
+    terminal.follow("docs/operate/persistence.md#file-compatibility");
     terminal.run("vigil-check-rdb --target redis-6.2 --drop-unsupported $dir/dump.rdb old.rdb");
     followDataTypes();
   }
@@ -54,32 +54,32 @@ class ServerTasksIT {
   @Test
   void initScript() throws IOException {
     terminal.run("PATH=$PATH:/usr/sbin:/sbin");
-    terminal.follow("docs/monitoring.md#logs-and-process");
+    terminal.follow("docs/operate/monitoring.md#logs-and-process");
     assertThat(terminal.run("tail -n 1 vigil.log")).contains("ready to exit");
   }
 
   private void followDataTypes() throws IOException {
-    terminal.follow("docs/data-types.md#try-them");
-    terminal.follow("docs/search.md#try-it");
+    terminal.follow("docs/reference/data-types.md#try-them");
+    terminal.follow("docs/reference/search.md#try-it");
   }
 
   @Test
   void sentinel() throws IOException {
-    terminal.follow("docs/sentinel.md#set-up");
+    terminal.follow("docs/operate/sentinel.md#set-up");
     terminal.run("for n in 79 80; do redis-cli -p 63$n config set vigil-http-port 91$n; done");
     startHaproxy(
         terminal
-            .steps("docs/any-node.md#haproxy")
+            .steps("docs/clients/connect.md#haproxy")
             .with("/health", "/primary")
             .with("rise 1", "rise 1 on-marked-down shutdown-sessions")
             .with("bind :6379", "bind :7000")
             .with("db1:6379", "127.0.0.1:6379 port 9179")
             .with("db2:6379", "127.0.0.1:6380 port 9180")
             .with("server db3 db3:6379", ""));
-    terminal.follow("docs/sentinel.md#planned-failover");
+    terminal.follow("docs/operate/sentinel.md#planned-failover");
     terminal.await("[ $(for n in 1 2 3 4; do redis-cli -p 7000 set a b; done | grep -c OK) = 4 ]");
     terminal.run("kill $(< haproxy.pid)");
-    terminal.follow("docs/sentinel.md#stop-the-example");
+    terminal.follow("docs/operate/sentinel.md#stop-the-example");
     terminal.await(NOTHING_LISTENS);
   }
 
@@ -90,19 +90,19 @@ class ServerTasksIT {
 
   @Test
   void cluster() throws IOException {
-    terminal.follow("docs/cluster.md#create-a-cluster");
-    terminal.follow("docs/cluster.md#add-a-node-and-reshard");
-    terminal.follow("docs/cluster.md#remove-a-node");
-    terminal.follow("docs/cluster.md#planned-failover");
-    terminal.follow("docs/cluster.md#stop-the-example");
+    terminal.follow("docs/operate/cluster.md#create-a-cluster");
+    terminal.follow("docs/operate/cluster.md#add-a-node-and-reshard");
+    terminal.follow("docs/operate/cluster.md#remove-a-node");
+    terminal.follow("docs/operate/cluster.md#planned-failover");
+    terminal.follow("docs/operate/cluster.md#stop-the-example");
     terminal.await(NOTHING_LISTENS);
   }
 
   @ParameterizedTest
   @CsvSource({
-    "docs/production.md#queue, noeviction, true",
-    "docs/production.md#sessions, volatile-lru, true",
-    "docs/production.md#cache, allkeys-lfu, false"
+    "docs/start/production.md#queue, noeviction, true",
+    "docs/start/production.md#sessions, volatile-lru, true",
+    "docs/start/production.md#cache, allkeys-lfu, false"
   })
   void profile(String section, String policy, boolean hasAof) throws IOException {
     startGroup(terminal.steps(section).text());
@@ -120,9 +120,9 @@ class ServerTasksIT {
   void anApplicationBehindHaproxy() throws IOException {
     startGroup("");
     terminal.run("lead db1");
-    terminal.follow("docs/security.md#passwords-and-acls");
-    terminal.follow("docs/monitoring.md#prometheus-metrics-and-health-checks");
-    startHaproxy(terminal.steps("docs/any-node.md#haproxy"));
+    terminal.follow("docs/operate/security.md#passwords-and-acls");
+    terminal.follow("docs/operate/monitoring.md#prometheus-metrics-and-health-checks");
+    startHaproxy(terminal.steps("docs/clients/connect.md#haproxy"));
     String app = "REDISCLI_AUTH=SHOP_PASSWORD redis-cli --user shop ";
     assertThat(terminal.run(app + "incr cart:n")).isEqualTo("1");
     assertThat(terminal.run(app + "flushall")).startsWith("NOPERM");
@@ -137,23 +137,23 @@ class ServerTasksIT {
     prepareGroup("");
     terminal.run(
         "configure db1 <<< 'availability-zone a'; configure db2 <<< 'availability-zone b'");
-    Terminal.Steps readPort = terminal.steps("docs/any-node.md#read-from-replicas");
+    Terminal.Steps readPort = terminal.steps("docs/clients/connect.md#read-from-replicas");
     readPort.configure(NODES).run("start " + NODES).run("lead db1").rest();
     terminal
-        .steps("docs/any-node.md#a-proxy-beside-the-application")
+        .steps("docs/clients/connect.md#a-proxy-beside-the-application")
         .next()
         .await("redis-cli ping")
         .rest();
     followDataTypes();
     Files.writeString(
-        folder.resolve("client.py"), terminal.steps("docs/any-node.md#sentinel-clients").text());
+        folder.resolve("client.py"), terminal.steps("docs/clients/connect.md#sentinel-clients").text());
     assertThat(terminal.run("/usr/bin/python3 client.py")).isEqualTo("1");
 
-    terminal.follow("docs/monitoring.md#slow-commands-and-hot-keys");
-    terminal.follow("docs/tools.md#verify");
+    terminal.follow("docs/operate/monitoring.md#slow-commands-and-hot-keys");
+    terminal.follow("docs/reference/tools.md#verify");
     terminal.run("lead db1; crash db3");
-    terminal.follow("docs/tools.md#status");
-    terminal.follow("docs/tools.md#doctor");
+    terminal.follow("docs/reference/tools.md#status");
+    terminal.follow("docs/reference/tools.md#doctor");
   }
 
   private void prepareGroup(String lines) throws IOException {
@@ -161,7 +161,7 @@ class ServerTasksIT {
     terminal.run("configure " + NODES + " <<< '" + GROUP + lines + "'");
   }
 
-  /** The steps of docs/security.md#move-a-group-to-tls, after a shortcut that is refused. */
+  /** The steps of docs/operate/security.md#move-a-group-to-tls, after a shortcut that is refused. */
   @Test
   void aRunningGroupMovesToTls() throws IOException {
     prepareGroup("vigil-group-durability memory\n");
@@ -223,7 +223,7 @@ class ServerTasksIT {
         .contains("tls-files-refused");
     terminal.run(copy + "; " + healthy);
 
-    // The order of docs/security.md#change-the-ca: everybody trusts both, and then the nodes
+    // The order of docs/operate/security.md#change-the-ca: everybody trusts both, and then the nodes
     // switch.
     terminal.run(
         """

@@ -7,7 +7,7 @@ import java.io.IOException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Follows docs/sites.md, and recovers the writes that its forced switches discard. */
+/** Follows docs/operate/sites.md, and recovers the writes that its forced switches discard. */
 @Tag("slow")
 @Tag("peer")
 class SiteTasksIT extends OperatorTasks {
@@ -20,11 +20,11 @@ class SiteTasksIT extends OperatorTasks {
   @Test
   void twoSitesSurviveADrillADisasterAndAMistake() throws IOException {
     install("e1 e2 e3 w1 w2 w3");
-    Steps setUp = terminal.steps("docs/sites.md#set-it-up");
+    Steps setUp = terminal.steps("docs/operate/sites.md#set-it-up");
     setUp.configure("e1 e2 e3").run("start e1 e2 e3").configure("w1 w2 w3").next();
     setUp.run("vigil status -h e1 --wait").rest();
-    terminal.follow("docs/sites.md#monitor-the-standby");
-    terminal.follow("docs/sites.md#switch-sites");
+    terminal.follow("docs/operate/sites.md#monitor-the-standby");
+    terminal.follow("docs/operate/sites.md#switch-sites");
     switchBack();
     disaster();
     switchBack();
@@ -38,13 +38,13 @@ class SiteTasksIT extends OperatorTasks {
 
   private void disaster() throws IOException {
     terminal.run(CUT);
-    terminal.follow("docs/sites.md#check-that-a-switch-would-work");
+    terminal.follow("docs/operate/sites.md#check-that-a-switch-would-work");
     terminal.run("redis-cli -e -h e1 SET order:1042 paid; crash e3 e2 e1");
-    terminal.steps("docs/sites.md#after-a-disaster").next(3).run(HEAL + "; start e1 e2 e3").rest();
+    terminal.steps("docs/operate/sites.md#after-a-disaster").next(3).run(HEAL + "; start e1 e2 e3").rest();
     assertThat(terminal.run("redis-cli -h w1 exists order:1042")).isEqualTo("0");
-    terminal.steps("docs/saved-writes.md#choose-the-file").with("db1", "e1").rest();
+    terminal.steps("docs/operate/recovery.md#choose-the-file").with("db1", "e1").rest();
     terminal
-        .steps("docs/saved-writes.md#replay-commands")
+        .steps("docs/operate/recovery.md#replay-commands")
         .with("db1", "e1")
         .with("db3", "w1")
         .with("vigil-tail-1772442942310-90211467.resp", savedFile("e1"))
@@ -56,10 +56,10 @@ class SiteTasksIT extends OperatorTasks {
     terminal.run(CUT);
     terminal.await("redis-cli -e -h w1 consistency switch west force");
     terminal.run("redis-cli -e -h w1 set order:1042 paid; redis-cli -e -h e1 set kept yes");
-    terminal.steps("docs/sites.md#undo-a-mistaken-force").next(2).run(HEAL).rest();
+    terminal.steps("docs/operate/sites.md#undo-a-mistaken-force").next(2).run(HEAL).rest();
     assertThat(terminal.run("redis-cli -h w1 get kept")).isEqualTo("yes");
     terminal.run("cp w1/var/lib/vigil/" + savedFile("w1") + " saved.rdb");
-    terminal.steps("docs/saved-writes.md#recover-keys-from-a-dataset").with("db3", "e1").rest();
+    terminal.steps("docs/operate/recovery.md#recover-keys-from-a-dataset").with("db3", "e1").rest();
   }
 
   private String savedFile(String node) throws IOException {

@@ -53,27 +53,27 @@ public final class ToolExamples {
       realValues.put("/var/lib/vigil-backup", tool.archive.toString());
       realValues.put("FLUSHALL", "FLUSHALL...");
       realValues.put("continue: yes\n", "continue: ");
-      String service = firstBlock("docs/backup.md#start-a-backup");
+      String service = firstBlock("docs/operate/backup.md#start-a-backup");
       tool.start(entry, words(service.replaceAll("(?s).*OPTIONS=([^\n]+).*", "$1"), 0));
       realValues.put("2026-03-03T14:29:00Z", Instant.ofEpochMilli(tool.awaitNow()).toString());
-      follow(tool, "docs/backup.md#start-a-backup");
+      follow(tool, "docs/operate/backup.md#start-a-backup");
 
       tool.awaitNow();
       send("FLUSHALL", "SET a 1", "SET b 2");
       tool.awaitNow();
-      follow(tool, "docs/backup.md#undo-a-mistake");
+      follow(tool, "docs/operate/restore.md#undo-a-mistake");
       assertFilled(primaries);
       send("SET cart:17 wrong");
-      follow(tool, "docs/backup.md#restore-some-keys");
+      follow(tool, "docs/operate/restore.md#restore-some-keys");
       assertFilled(primaries);
       tool.awaitNow();
-      follow(tool, "docs/backup.md#verify-and-monitor");
+      follow(tool, "docs/operate/backup.md#verify-and-monitor");
 
       realValues.put("/var/lib/vigil", folder.resolve("data").toString());
       if (Resp.info(entry, "vigil_group_primary").isEmpty()) {
         realValues.put(" --with users,scripts,settings", "");
       }
-      follow(tool, "docs/backup.md#rebuild-from-a-backup");
+      follow(tool, "docs/operate/restore.md#rebuild-from-a-backup");
     }
     takeEncryptedSnapshot();
     send("FLUSHALL");
@@ -81,7 +81,7 @@ public final class ToolExamples {
 
   /** Runs the real program, since this JVM lacks the libraries for encryption. */
   private void takeEncryptedSnapshot() throws IOException {
-    String section = "docs/backup.md#encryption";
+    String section = "docs/operate/backup.md#encryption";
     assertThat(Script.run(folder, Map.of(), firstBlock(section)).code()).isZero();
     for (Example example : examples(section, "vigil backup")) {
       Object[] command = words(example.command(), 0);
@@ -109,7 +109,7 @@ public final class ToolExamples {
     realValues.put("The source refuses", "...\nThe source refuses");
     realValues.put("shard1.rdb shard2.rdb.gz", saveFiles());
     ImportTool tool = new ImportTool(folder, target);
-    for (String section : List.of("docs/migration.md#import", "docs/migration.md#without-psync")) {
+    for (String section : List.of("docs/start/migrate.md#import", "docs/start/migrate.md#without-psync")) {
       for (Example example : examples(section, "vigil import")) {
         run(tool, example);
         if (!example.command().contains("--check")) {
@@ -118,7 +118,7 @@ public final class ToolExamples {
       }
     }
     tool.killedAt("The source is closed").expect(ImportTool.KILLED, ImportTool.uri(entry));
-    run(tool, examples("docs/migration.md#if-something-fails", "vigil import").getFirst());
+    run(tool, examples("docs/start/migrate.md#if-something-fails", "vigil import").getFirst());
     assertThat(replies(List.of(target), "DBSIZE")).containsExactly("0");
     assertThat(replies(primaries, "DEL", "absent")).contains("0");
 
@@ -130,7 +130,7 @@ public final class ToolExamples {
 
   private void grantImportRights(List<Integer> nodes) throws IOException {
     String user = "ACL SETUSER importer on >secret ";
-    List<Page.Block> rights = Page.read("docs/import-reference.md#what-it-needs").blocks();
+    List<Page.Block> rights = Page.read("docs/reference/rights.md#import").blocks();
     for (int port : nodes) {
       ok(port, user + rights.getFirst().lines().strip());
     }

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Follows docs/witness.md: the set-up, the ways in from Redis, and the conversions. */
+/** Follows docs/concepts/deployments.md: the set-up, the ways in from Redis, and the conversions. */
 @Tag("slow")
 @Tag("peer")
 class WitnessTasksIT extends OperatorTasks {
@@ -16,7 +16,7 @@ class WitnessTasksIT extends OperatorTasks {
   @BeforeEach
   void configure() throws IOException {
     terminal.run("machine db1 db2 db3; truncate -s 0 db?/etc/vigil/vigil.conf");
-    terminal.steps("docs/witness.md#set-it-up").configure("db1 db2 db3");
+    terminal.steps("docs/start/production.md#with-a-witness").configure("db1 db2 db3");
   }
 
   @Test

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The procedures of docs/migration.md that lead into a group and out of it. */
+/** The procedures of docs/start/migrate.md that lead into a group and out of it. */
 @Tag("slow")
 @Tag("peer")
 class GroupMigrationIT {

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The procedures of docs/migration.md: to Vigil and back, node by node, under writes. Each subclass
+ * The procedures of docs/start/migrate.md: to Vigil and back, node by node, under writes. Each subclass
  * is one job. Of the releases, it takes the first with its feature and the latest.
  */
 abstract class RollingMigration {

@@ -35,7 +35,7 @@ enum Check {
           + " Sentinels' auth-user and auth-pass."),
   NO_PRIMARY(
       "Restart the primary, or fix the other findings so that a failover can finish. If most"
-          + " voters of a group have lost their disks, follow docs/group-recovery.md."),
+          + " voters of a group have lost their disks, follow docs/operate/recovery.md."),
   MASTERAUTH(
       "Set masterauth and masteruser on every data node, the primary included, to an account that"
           + " all of them accept. Then run CONFIG REWRITE."),
@@ -83,11 +83,11 @@ enum Check {
           + " more."),
   VOTER_NOT_DURABLE("Set appendonly yes, appendfsync always and no-appendfsync-on-rewrite no."),
   WRITES_LOST(
-      "Look for the writes in a backup or on the old nodes; see docs/group-recovery.md. This"
+      "Look for the writes in a backup or on the old nodes; see docs/operate/recovery.md. This"
           + " finding ends by itself after an hour."),
   GROUP_WAITING(
       "Start any missing nodes, with the same vigil-group and password. If their data are lost,"
-          + " see docs/group-recovery.md."),
+          + " see docs/operate/recovery.md."),
   GROUP_LINK_DOWN(
       "Check that it resolves and reaches that address, and that both have the same password and"
           + " TLS settings."),
@@ -96,7 +96,7 @@ enum Check {
           + " stop no other node."),
   ONLY_COPY_MISSING(
       "Start that node with its data directory. If its data are lost for good, CONSISTENCY"
-          + " ACCEPT-LOSS on a data node goes on without the latest writes; see docs/witness.md."),
+          + " ACCEPT-LOSS on a data node goes on without the latest writes; see docs/concepts/deployments.md."),
   WITNESS_DIFFERS(
       "Give every node the same vigil-group-witness line, or none, and restart those that change,"
           + " one at a time. A node becomes the witness only with an empty data directory."),
@@ -137,7 +137,7 @@ enum Check {
   ACTIVE_SITES_DIFFER("Repeat CONSISTENCY SWITCH with the site that you want."),
   ACTIVE_SITE_DOWN(
       "It may only be cut off, and still serve. If it is lost, keep clients away from it and run"
-          + " CONSISTENCY SWITCH <standby> FORCE on a standby node; see docs/sites.md."),
+          + " CONSISTENCY SWITCH <standby> FORCE on a standby node; see docs/operate/sites.md."),
   STALE_PASSWORD(
       "Put the current requirepass or masterauth into its configuration, and restart it."),
   FILE_IGNORED(
@@ -153,7 +153,7 @@ enum Check {
           + " that rarely change. Its cache returns by itself."),
   CROSS_SLOT_COMMANDS(
       "Give their keys one hash tag, or move them to a database that is not spread. Then run SHARDS"
-          + " SPREAD. docs/shards.md has the remedies for MSET and for libraries."),
+          + " SPREAD. docs/operate/shards.md has the remedies for MSET and for libraries."),
   SHARD_WAITING("Provide what it waits for. SHARDS STATUS and its log have the details."),
   SHARD_UNBALANCED(
       "Keys with one hash tag stay on one shard. Use more tags or smaller keys, or give that shard"

@@ -3,7 +3,7 @@ package io.vigil.admin.doctor;
 import io.vigil.admin.discovery.Member;
 import java.util.List;
 
-/** States which acknowledged writes a group can lose, following docs/guarantees.md. */
+/** States which acknowledged writes a group can lose, following docs/concepts/guarantees.md. */
 final class Guarantee {
   private static final String LINEARIZABLE =
       "Strong consistency: commands on the primary are linearizable.";

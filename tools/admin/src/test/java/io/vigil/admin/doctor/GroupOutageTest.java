@@ -105,7 +105,7 @@ class GroupOutageTest {
         node(IN_GROUP, "vigil_group_last_loss_timestamp_seconds:1", "server_time_usec:2000000");
     new DurabilityChecks(groupOf(primary), report).run();
     assertThat(report.text())
-        .contains("writes-lost", "docs/group-recovery.md")
+        .contains("writes-lost", "docs/operate/recovery.md")
         .doesNotContain("Restart");
   }
 }

@@ -84,7 +84,7 @@ class S3BackupTest {
     }
   }
 
-  /** Pastes the commands of docs/backup.md#s3-buckets. */
+  /** Pastes the commands of docs/operate/backup.md#s3-buckets. */
   @ParameterizedTest
   @ValueSource(
       strings = {
@@ -97,7 +97,7 @@ class S3BackupTest {
       })
   @Timeout(300)
   void theManualsTrialStoresASnapshot(String mode) throws Exception {
-    String page = Files.readString(Path.of("../../docs/backup.md"));
+    String page = Files.readString(Path.of("../../docs/operate/backup.md"));
     int from = page.indexOf("export", page.indexOf("# S3 buckets"));
     Files.writeString(
         folder.resolve("keys"),

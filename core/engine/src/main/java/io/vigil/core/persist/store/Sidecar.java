@@ -6,7 +6,7 @@ import java.util.function.Function;
 
 /**
  * The state files that a node keeps beside its data. {@link FileWatch} and the table in {@code
- * docs/files.md} are derived from this list.
+ * docs/reference/files.md} are derived from this list.
  */
 public enum Sidecar {
   STATE(".state", Protection.EXACT),

@@ -10,9 +10,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
-/** Generates the table of state files in {@code docs/files.md}, and keeps its descriptions. */
+/** Generates the table of state files in {@code docs/reference/files.md}, and keeps its descriptions. */
 class FilesPageTest {
-  private static final Path PAGE = Path.of("../../docs/files.md");
+  private static final Path PAGE = Path.of("../../docs/reference/files.md");
   private static final String HEAD = "| File | An edit is | What it records |\n|---|---|---|\n";
 
   @Test
@@ -32,7 +32,7 @@ class FilesPageTest {
       Files.writeString(PAGE, wanted);
     }
     assertThat(Files.readString(PAGE))
-        .as("docs/files.md; to write it: VIGIL_WRITE_PAGES=yes dev/quick test FilesPage")
+        .as("docs/reference/files.md; to write it: VIGIL_WRITE_PAGES=yes dev/quick test FilesPage")
         .isEqualTo(wanted.toString())
         .as("a file without a description")
         .doesNotContain("| |");
