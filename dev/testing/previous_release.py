@@ -81,7 +81,7 @@ def assemble(clone: Path, release: Path, version: str) -> None:
     for name in ("tests/it/src", "packaging", "deploy", "dev"):
         (clone / name).symlink_to(release / name)
     current = re.findall("<version>(.+?)<", Path("pom.xml").read_text())[0]
-    for page in (clone / "docs").glob("*.md"):  # The doctor prints each node's version.
+    for page in (clone / "docs").rglob("*.md"):  # The doctor prints each node's version.
         page.write_bytes(page.read_bytes().replace(f"  Vigil {version}".encode(), f"  Vigil {current}".encode()))
 
 

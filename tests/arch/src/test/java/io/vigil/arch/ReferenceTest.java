@@ -19,33 +19,34 @@ class ReferenceTest {
 
   @Test
   void infoFieldsAndMetrics() throws IOException {
-    assertListed("info.md", declared(".*", "\"(vigil_[a-z0-9_]+)"));
-    assertListed("info.md", codes("Obstacle"));
+    assertListed("docs/reference/info.md", declared(".*", "\"(vigil_[a-z0-9_]+)"));
+    assertListed("docs/reference/info.md", codes("Obstacle"));
   }
 
   @Test
   void filesBesideTheRdbFile() throws IOException {
     assertListed(
-        "files.md", declared(".*", "(?:dbFilename\\.get\\(\\)|voterFile) \\+ \"(\\.[a-z-]+)\""));
+        "docs/reference/files.md",
+        declared(".*", "(?:dbFilename\\.get\\(\\)|voterFile) \\+ \"(\\.[a-z-]+)\""));
   }
 
   @Test
   void httpRoutes() throws IOException {
-    assertListed("monitoring.md", declared("HttpDoor", "case \"(/[a-z]+)\""));
+    assertListed("docs/operate/monitoring.md", declared("HttpDoor", "case \"(/[a-z]+)\""));
   }
 
   @Test
   void theDoctorsFindings() throws IOException {
-    assertListed("findings.md", codes("Check"));
+    assertListed("docs/reference/tools.md", codes("Check"));
   }
 
   /** A name may begin a series, as in {@code vigil_voter0}, but not a longer name. */
   private static void assertListed(String page, List<String> names) throws IOException {
-    String text = Files.readString(CLONE.resolve("docs").resolve(page));
+    String text = Files.readString(CLONE.resolve(page));
     assertThat(names)
         .isNotEmpty()
         .filteredOn(name -> !Pattern.compile(Pattern.quote(name) + "[0*` ]").matcher(text).find())
-        .as("missing from docs/" + page)
+        .as("missing from " + page)
         .isEmpty();
   }
 

@@ -15,8 +15,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Runs each option of docs/operate/sentinel.md#options and the lines of docs/concepts/guarantees.md#strong-mode with
- * the users of docs/operate/security.md#replicas-and-sentinels, under Sentinel and in a cluster.
+ * Runs each option of docs/operate/sentinel.md#options and the lines of
+ * docs/concepts/guarantees.md#strong-mode with the users of
+ * docs/operate/security.md#replicas-and-sentinels, under Sentinel and in a cluster.
  */
 @Tag("extended")
 class DocumentedOptionsTest {
@@ -25,7 +26,7 @@ class DocumentedOptionsTest {
   private final Scenario scenario = new Scenario(1);
 
   private static List<String> find(String page, String regex) throws IOException {
-    String text = Files.readString(Path.of("../../docs", page));
+    String text = Files.readString(Path.of("../..", page));
     List<String> found =
         Pattern.compile(regex).matcher(text).results().map(each -> each.group(1)).toList();
     assertThat(found).as("%s in %s", regex, page).isNotEmpty();
@@ -37,14 +38,15 @@ class DocumentedOptionsTest {
   }
 
   static Stream<String> options() throws IOException {
-    String strong = block("guarantees.md", "vigil-consistency");
+    String strong = block("docs/concepts/guarantees.md", "vigil-consistency");
     Stream<String> numbers =
         Stream.of(
             "vigil-min-replicas-to-answer 0",
             "vigil-min-replicas-to-answer 1",
             "vigil-min-sentinels-to-write 0",
             "vigil-min-sentinels-to-write 2");
-    return Stream.concat(numbers, find("sentinel.md", "`(vigil-\\S+ [^`]+)`\\.\\*\\*").stream())
+    return Stream.concat(
+            numbers, find("docs/operate/sentinel.md", "`(vigil-\\S+ [^`]+)`\\.\\*\\*").stream())
         .map(line -> strong.contains(line) ? strong : line);
   }
 
@@ -59,8 +61,9 @@ class DocumentedOptionsTest {
         SentinelGroup.start(
             scenario,
             3,
-            block("security.md", "user replica") + option,
-            block("security.md", "sentinel auth-user") + block("security.md", "user peer"));
+            block("docs/operate/security.md", "user replica") + option,
+            block("docs/operate/security.md", "sentinel auth-user")
+                + block("docs/operate/security.md", "user peer"));
     failOver(group::primary, group.servers());
     assertThat(group.sentinels())
         .allSatisfy(
@@ -76,16 +79,20 @@ class DocumentedOptionsTest {
   @MethodSource("optionsWithoutLeases")
   void inACluster(String option) throws IOException {
     ClusterDeployment cluster =
-        new ClusterDeployment(scenario, 2, block("security.md", "user replica"), option);
+        new ClusterDeployment(
+            scenario, 2, block("docs/operate/security.md", "user replica"), option);
     failOver(cluster::primary, cluster.nodes());
   }
 
   @Test
   void slotsMoveWithTheReplicasUser() throws IOException {
-    String added = find("security.md", "`([^`]+)` for atomic slot migration").getFirst();
+    String added =
+        find("docs/operate/security.md", "`([^`]+)` for atomic slot migration").getFirst();
     ClusterDeployment cluster =
         new ClusterDeployment(
-            scenario, 1, block("security.md", "user replica").replace("+psync", "+psync " + added));
+            scenario,
+            1,
+            block("docs/operate/security.md", "user replica").replace("+psync", "+psync " + added));
     SimMachine source = cluster.primary();
     SimMachine target = cluster.voters().getFirst();
     source.require("SET", KEY, "v");

@@ -192,7 +192,9 @@ class PasswordRotationTest {
   /** Runs the block of docs/operate/security.md that starts so. */
   private void follow(String start, String password, List<SimMachine> machines) throws IOException {
     String block =
-        DocumentedOptionsTest.block("security.md", start).replace("OLD", OLD).replace("NEW", NEW);
+        DocumentedOptionsTest.block("docs/operate/security.md", start)
+            .replace("OLD", OLD)
+            .replace("NEW", NEW);
     machines.forEach(machine -> block.lines().forEach(line -> run(password, machine, line)));
   }
 
