@@ -69,7 +69,8 @@ public final class VigilServer extends VigilNode {
   /**
    * Advances the wall clock, so that keys and hash fields expire without waiting. TIME, stream IDs
    * and idle times follow; timeouts and failure detection do not. The nodes of a group or cluster
-   * share one clock, and near caches are emptied. {@link #clear} resets it.
+   * share one clock, near caches are emptied, and write leases lapse until their next renewal.
+   * {@link #clear} resets it.
    *
    * @throws IllegalArgumentException if {@code amount} is negative
    */

@@ -31,6 +31,9 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * including nested and parallel ones. It is healed and cleared before each test, unless another
  * test is running. In an instance field, each test gets its own.
  *
+ * <p>A shared instance is reset between two classes. If that fails, as after a switch of sites, new
+ * nodes start on other ports. A server with a fixed port or a directory restarts instead.
+ *
  * @param <T> the type of server, group or cluster
  */
 public final class VigilExtension<T extends AutoCloseable>

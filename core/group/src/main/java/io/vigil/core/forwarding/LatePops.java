@@ -13,6 +13,9 @@ import java.util.stream.IntStream;
 /**
  * Keeps a resumed blocking pop from taking an element after its own timeout has passed, when its
  * caller may no longer want one. Stream reads still run, because they lose nothing.
+ *
+ * <p>Such a pop, if it has also waited at least 4 s, returns nil, or is closed if there is an
+ * element.
  */
 final class LatePops {
   /** What the running command has waited for before this primary got it. */

@@ -15,6 +15,9 @@ import java.util.Set;
 /**
  * The latest Pub/Sub messages of the replication stream, each with the offset at which its
  * transaction starts. It is in memory only, and knows from which offset on it is complete.
+ *
+ * <p>It covers ten seconds or twice the client timeout, and up to five minutes while subscribers
+ * wait. A message above half of its space is omitted.
  */
 final class MessageLog {
   private static final int SEGMENT_BYTES = 32 * 1024;

@@ -29,6 +29,11 @@ import java.util.function.BiConsumer;
  * <p>An event occurs in the middle of a change, where no other key may be touched. So its entry
  * waits until {@link Propagation} sends out the cause, and joins the same transaction. Replicas and
  * loads make no entries, because they receive the primary's.
+ *
+ * <p>Changes of event streams make no entries, and an entry needs no right of the writer. Entries
+ * may exceed {@code maxmemory}: writes leave 8 to 32 MiB of the heap for them, and eviction takes
+ * none that a group has yet to acknowledge. A stream without groups that fills this room loses its
+ * older half.
  */
 public final class EventStreams {
   private static final byte[] XADD = Latin1.bytes("XADD");

@@ -24,8 +24,7 @@ import redis.clients.jedis.RedisClusterClient;
 
 /**
  * Stock clients and what is embedded. It has the examples of docs/clients/embedding.md#proxy,
- * docs/clients/embedding.md#server, docs/clients/embedding.md#group and docs/clients/embedding.md#sentinel-and-cluster,
- * word for word.
+ * docs/clients/embedding.md#server and docs/clients/embedding.md#group, word for word.
  */
 class EmbeddedClientIT {
   private static final Pattern EXAMPLE = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
