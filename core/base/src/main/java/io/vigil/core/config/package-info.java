@@ -1,0 +1,2 @@
+/** The directives, and how configuration files are read and rewritten. */
+package io.vigil.core.config;

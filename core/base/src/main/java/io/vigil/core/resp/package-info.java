@@ -1,0 +1,2 @@
+/** The RESP protocol: parses and writes requests and replies. */
+package io.vigil.core.resp;

@@ -1,0 +1,2 @@
+/** Regular expressions that match in linear time. */
+package io.vigil.core.regex;

@@ -1,0 +1,2 @@
+/** SORT, which spans several data types. */
+package io.vigil.core.sort;
