@@ -102,6 +102,7 @@ groups:
           summary: "A replica of {{ $labels.instance }} is more than 30 seconds behind."
           runbook: docs/operate/troubleshooting.md#repair-a-replica
 
+      # Lower the threshold if your certificates are short-lived.
       - alert: VigilCertificateExpiring
         expr: 0 < vigil_tls_cert_expires_in_seconds < 14 * 86400
         labels: {severity: warning}

@@ -5,7 +5,8 @@ import java.util.Set;
 
 /**
  * The property that the event loop of a group's node waits for no fsync, rename, deletion or
- * background job. The exceptions are those that docs/operate/group.md#group-reference lists.
+ * background job. docs/operate/group.md#slow-commands-and-disks names the exceptions that users
+ * meet.
  */
 final class DiskWaits {
   private static final String CORE = "io.vigil.core.";
