@@ -7,7 +7,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Follows docs/concepts/deployments.md: the set-up, the ways in from Redis, and the conversions. */
+/** Follows the manual with a witness: the set-up, the ways in from Redis, and the conversions. */
 @Tag("slow")
 @Tag("peer")
 class WitnessTasksIT extends OperatorTasks {
@@ -15,7 +15,14 @@ class WitnessTasksIT extends OperatorTasks {
 
   @BeforeEach
   void configure() throws IOException {
-    terminal.run("machine db1 db2 db3; truncate -s 0 db?/etc/vigil/vigil.conf");
+    terminal.run(
+        """
+        machine db1 db2 db3; truncate -s 0 db?/etc/vigil/vigil.conf
+        configure db1 db2 db3 <<END
+        vigil-group db1:6379 db2:6379 db3:6379
+        requirepass PASSWORD
+        END
+        """);
     terminal.steps("docs/start/production.md#with-a-witness").configure("db1 db2 db3");
   }
 
