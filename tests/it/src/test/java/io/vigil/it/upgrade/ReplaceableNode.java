@@ -51,7 +51,7 @@ final class ReplaceableNode implements AutoCloseable {
     assertThat(process.isAlive()).as(this::logTail).isTrue();
   }
 
-  /** The steps under "Replace one node" and "Go back" in docs/start/migrate.md. */
+  /** The steps under "Keep Sentinel or Cluster" and "Go back" in docs/start/migrate.md. */
   void replaceWith(String program) throws IOException {
     if (!sentinel) {
       assertThat(call("CONFIG", "REWRITE")).isEqualTo("OK");
