@@ -44,7 +44,7 @@ http:
 server:
   # Data nodes in the modes sentinel and group, including the primary.
   count: 3
-  # Lines in redis.conf syntax, added after the chart's own.
+  # Lines in redis.conf syntax, added after the chart's own. The pods write an AOF by default.
   config: ""
   # A Secret with the key "users.acl": `user` lines, as in an ACL file. Pods read it when they start.
   # Leave the default user out; the nodes log in as that one.
@@ -84,9 +84,15 @@ group:
   shards: 0
   # The pods' vigil-group-read-port, where replicas serve reads that may be old; 0 for none.
   # The Service NAME-read leads there from its port 6379, and Sentinel lookups name it for replicas.
+  # With TLS, the certificate must also name that Service.
   readPort: 0
   # Adds a pod that votes but stores no data, so that server.count can be 2 (or 4). Not with shards.
   # An upgrade never restarts that pod: its notes have the command. See docs/operate/containers.md.
+  # To convert a running group of three, set this and server.count=2 in an upgrade that changes nothing else. No data node
+  # restarts and no volume is deleted, but the group cannot lose a pod until the witness is ready.
+  # To undo that, delete the claim data-NAME-server-2, and set both values back in the same way. Delete the claim before a
+  # rollback across the conversion too.
+  # Under Argo CD, set antiAffinity to hard or soft in an earlier sync, or the conversion restarts the data nodes.
   witness: false
 
 # The pod of group.witness. It shares server.config and server.usersSecret, and ignores a VIGIL_HEAP in extraEnv.
@@ -143,6 +149,7 @@ networkPolicy:
 
 # Keeps an update from stopping a pod while another is down, and Helm from removing pods that no hook has drained.
 # It uses ValidatingAdmissionPolicies, so it needs Kubernetes 1.30 and the right to create cluster-wide objects.
+# A release that has never run its hooks may still remove pods.
 # auto: wherever the API exists, except in a release installed without it.
 updateGuard: auto
 
@@ -176,7 +183,7 @@ podSecurityContext:
   fsGroupChangePolicy: OnRootMismatch
   seccompProfile: {type: RuntimeDefault}
 # Leaves the ids above to OpenShift, unless you have changed them. auto: wherever its API exists, except in a release that
-# already runs as 999. Argo CD cannot see that, so set false there.
+# already runs as 999. Argo CD cannot see that, so set false there. `helm template` cannot see the API, and needs true.
 openShift: auto
 
 # Empty uses the default StorageClass. Fixed after installation.

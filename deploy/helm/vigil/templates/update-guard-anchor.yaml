@@ -6,7 +6,7 @@
 {{- end }}
 {{- if or (not $anchors) (has $name $anchors) }}
 # Checks nothing. It outlasts the release, so that the API server keeps watching StatefulSets for the guards of later ones.
-# A cluster needs only one.
+# Without it, Kubernetes bug 130887 makes those ignore minReadySeconds until the API server restarts. A cluster needs only one.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
