@@ -8,11 +8,19 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.StringJoiner;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** Generates the tables of {@code docs/reference/configuration.md} and checks that the page is current. */
+/**
+ * Generates the tables of {@code docs/reference/configuration.md} and checks that the page is
+ * current.
+ */
 class ConfigurationPageTest {
   private static final Path PAGE = Path.of("../../docs/reference/configuration.md");
   private static final Path SOURCE =
@@ -21,30 +29,46 @@ class ConfigurationPageTest {
   private static final String MARKER =
       "<!-- The rest is generated from Settings.java: " + REGENERATE + " -->\n";
 
-  private static final String VIGIL_HEADING =
+  private static final String TABLES =
       """
 
       ## Vigil directives
 
-      The column "CONFIG SET" says whether you can change a directive without a restart.
-      A directive with the scope `group` is replicated to all nodes, in a group or with
-      `vigil-shared-state yes`. One with the scope `node` must be set on each node.
+      CONFIG SET changes a directive on one node, unless the column "Notes" says otherwise:
 
-      | Directive | Default | Range | CONFIG SET | [Scope](../adr/0029-shared-state.md) | Meaning |
-      |---|---|---|---|---|---|
-      """;
-  private static final String REDIS_HEADING =
-      """
+      - *Group-wide*: the value is replicated to all nodes, in a group or with `vigil-shared-state yes`.
+      - *Restart*: CONFIG SET cannot change it.
+      - *Protected*: CONFIG SET requires `enable-protected-configs`.
 
+      The column also gives the allowed values, where they are not obvious.
+
+      | Directive | Default | Notes | Meaning |
+      |---|---|---|---|
+      %s
       ## Redis and Valkey directives
 
-      These mean what they do in `redis.conf` or `valkey.conf`, apart from the exceptions above.
-      `appendonly` is `yes` if you set [neither it nor `save`](../operate/persistence.md#the-default).
-      Changing a protected directive at runtime requires `enable-protected-configs`.
+      These mean what they do in `redis.conf` or `valkey.conf`, and the notes are [as above](#vigil-directives).
+      `appendonly` is `yes` if you set neither it nor `save`.
 
-      | Directive | Default | Range | CONFIG SET | [Scope](../adr/0029-shared-state.md) |
-      |---|---|---|---|---|
+      | Directive | Default | Notes |
+      |---|---|---|
+      %s
+      ### Unsupported directives
+
+      These accept only their default, which turns the feature off: %s.
+
+      ### Directives without effect
+
+      Vigil accepts these only so that existing files load. They tune internals or features that it does not have.
+      For example, it always frees memory incrementally and validates payloads, and a replica keeps running after disk errors and resyncs after stream errors.
+      At the start, a warning names those that you have set, apart from `search-*`.
+
+      %s.
       """;
+
+  /** A range that only says that the value is a count or a port. */
+  private static final Pattern OBVIOUS_VALUES =
+      Pattern.compile("yes, no|text|list|(-2147483648|0|1) (or more|to (65535|\\d{10}))");
 
   @Test
   void thePageIsCurrent() throws IOException {
@@ -59,35 +83,80 @@ class ConfigurationPageTest {
         .isEqualTo(expected);
   }
 
+  private static Settings settings() {
+    Settings settings = new Settings(new ManualEnv().env(new MemoryDisk()).host());
+    // A node derives this default when it starts.
+    settings.setMaxListpackEntries.defaultTo(settings.redisVersion().setMaxListpackEntries());
+    return settings;
+  }
+
   private static String tables() throws IOException {
     String source = Files.readString(SOURCE);
-    Settings settings = new Settings(new ManualEnv().env(new MemoryDisk()).host());
-    StringBuilder vigil = new StringBuilder(VIGIL_HEADING);
-    StringBuilder redis = new StringBuilder(REDIS_HEADING);
+    Set<String> refused = unsupported();
+    StringBuilder vigil = new StringBuilder();
+    StringBuilder redis = new StringBuilder();
+    StringJoiner unsupported = new StringJoiner(", ");
+    StringJoiner withoutEffect = new StringJoiner(", ");
     for (Directive directive :
-        settings.all().stream().sorted(Comparator.comparing(Directive::name)).toList()) {
+        settings().all().stream().sorted(Comparator.comparing(Directive::name)).toList()) {
       if (directive.name().startsWith("vigil-")) {
         vigil.append(row(directive)).append(' ').append(meaning(directive, source)).append(" |\n");
+      } else if (refused.contains(directive.name())) {
+        unsupported.add(names(directive));
+      } else if (hasNoEffect(directive)) {
+        withoutEffect.add(names(directive));
       } else {
         redis.append(row(directive)).append('\n');
       }
     }
-    return vigil.append(redis).toString();
+    return TABLES.formatted(vigil, redis, unsupported, withoutEffect);
+  }
+
+  /** The names of the directives that a node refuses once they are turned on. */
+  private static Set<String> unsupported() {
+    Set<String> names = new HashSet<>();
+    for (Directive directive : settings().all()) {
+      if (directive instanceof FlagDirective
+          || directive instanceof NumberDirective
+          || directive instanceof TextDirective) {
+        directive.assign(List.of(directive instanceof FlagDirective ? "yes" : "1"));
+        String refusal = directive.unavailable();
+        if (refusal != null && refusal.endsWith("does not have")) {
+          names.add(directive.name());
+        }
+      }
+    }
+    return names;
+  }
+
+  private static boolean hasNoEffect(Directive directive) {
+    return directive.name().startsWith("search-")
+        ? !directive.isGroupWide()
+        : WithoutEffect.warning(Map.of(directive, new ConfigLoader.Place("", 0, ""))).isPresent();
+  }
+
+  private static String names(Directive directive) {
+    return "`"
+        + directive.name()
+        + (directive.alias() == null ? "" : "`, `" + directive.alias())
+        + "`";
   }
 
   private static String row(Directive directive) {
-    String names = directive.name() + (directive.alias() == null ? "" : "`, `" + directive.alias());
-    String settable =
-        directive.has(Directive.Rule.IMMUTABLE)
-            ? "no"
-            : directive.has(Directive.Rule.PROTECTED) ? "protected" : "yes";
-    return String.format(
-        "| `%s` | `%s` | %s | %s | %s |",
-        names,
-        defaultValue(directive),
-        directive.allowedValues(),
-        settable,
-        directive.isGroupWide() ? "group" : "node");
+    StringJoiner notes = new StringJoiner("; ");
+    if (directive.isGroupWide()) {
+      notes.add("Group-wide");
+    }
+    if (directive.has(Directive.Rule.IMMUTABLE)) {
+      notes.add("Restart");
+    } else if (directive.has(Directive.Rule.PROTECTED)) {
+      notes.add("Protected");
+    }
+    String values = directive.allowedValues();
+    if (!OBVIOUS_VALUES.matcher(values).matches()) {
+      notes.add(values.replace(" to " + Integer.MAX_VALUE, " or more"));
+    }
+    return String.format("| %s | `%s` | %s |", names(directive), defaultValue(directive), notes);
   }
 
   private static String defaultValue(Directive directive) {

@@ -10,16 +10,20 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Keeps {@code docs/reference/commands.md} what the declarations say. Who adds a command writes the page anew
- * by running this test with {@code VIGIL_WRITE_PAGES=yes} in the environment.
+ * Keeps {@code docs/reference/commands.md} what the declarations say. Who adds a command writes the
+ * page anew by running this test with {@code VIGIL_WRITE_PAGES=yes} in the environment.
  */
 class CommandsPageTest {
   private static final String PAGE =
@@ -33,14 +37,39 @@ class CommandsPageTest {
 
       ## Vigil's own commands
 
-      CONSISTENCY manages a [group](../start/try-it.md) or [strong mode](../concepts/guarantees.md#strong-mode).
-      SHARDS exists on the nodes of [shards](../operate/shards.md). Their HELP subcommands show the arguments.
-      The other commands are internal to `vigil import`, restores and slot moves.
+      CONSISTENCY manages a group, or the voters in strong mode. SHARDS exists on the nodes of [shards](../operate/shards.md).
+      `CONSISTENCY HELP` and `SHARDS HELP` show the arguments.
 
       | Command | Purpose |
       |---|---|
       %s
-      A node of a group also answers the [SENTINEL lookups](../clients/connect.md#sentinel-clients) of clients.
+      A node of a group also answers the SENTINEL lookups of clients.
+      These commands are internal to imports, restores and slot moves: %s.
+
+      ## Commands of Redis and Valkey
+
+      Vigil has %s.
+
+      ### In all three servers
+
+      | Category | Commands |
+      |---|---|
+      %s
+      ### Newer commands
+
+      | From | Commands |
+      |---|---|
+      %s
+      ### What is different
+
+      %s
+      ### Missing from newer releases
+
+      Vigil lacks these commands, although it reads the files of these releases:
+
+      - Redis 8.10: %s.
+      - Redis 8.12: BLESS, BITRANGEINTARRAY, ZMOVE, BZMOVE, ZMOVEMEMBER, the commands for the TTLs of set members, such as SEXPIRE and STTL, and the new options of the `CMS` commands.
+      - Valkey 9.2: the `PH` commands of path hashes, ACL SETROLE, GETROLE, DELROLE, ROLES and DIGEST, CONFIG INFO, Valkey's form of HOTKEYS, and the new options of EXEC, MOVE, SISMEMBER and ZRANGE.
 
       ## Commands of the bundled modules
 
@@ -49,50 +78,39 @@ class CommandsPageTest {
 
       | Prefix | Commands |
       |---|---|
-      %s
-      ## Commands of Redis and Valkey
-
-      The columns stand for Redis 7.2, Redis 8.10 and Valkey 9.1. "Yes" means that Vigil supports
-      that server's command, and "different" refers to [the list below](#what-is-different).
-      An empty cell means that the server in that column lacks the command.
-
-      | | Redis 7.2 | Redis 8 | Valkey 9 |
-      |---|---|---|---|
-      %s
-      ## Missing from newer releases
-
-      Vigil reads [the files](../operate/persistence.md#file-compatibility) of Redis 8.12 and Valkey 9.2, but lacks these commands of theirs:
-
-      - Redis 8.12: BLESS, BITRANGEINTARRAY, ZMOVE, BZMOVE, ZMOVEMEMBER, the commands for the TTLs of set members, such as SEXPIRE and STTL, and the new options of the `CMS` commands.
-      - Valkey 9.2: the `PH` commands of path hashes, ACL SETROLE, GETROLE, DELROLE, ROLES and DIGEST, CONFIG INFO, Valkey's form of HOTKEYS, and the new options of EXEC, MOVE, SISMEMBER and ZRANGE.
-
-      ## What is different
-
       %s\
       """;
 
+  private static final String ALL_SERVERS = "789";
+  private static final List<String> SERVERS = List.of("Redis 7.2", "Redis 8.10", "Valkey 9.1");
+
   /**
-   * A command of others.
+   * A command of Redis or Valkey.
    *
-   * @param servers which of them have it
-   * @param differsFrom from which of them it differs here
-   * @param difference what is different, or null
+   * @param servers which of them have it, as in {@code -89}
+   * @param difference what is different here, or null
    */
-  private record Known(String servers, String differsFrom, String difference) {
+  private record Known(String servers, String difference) {
     static Known of(String servers, String difference) {
       return difference != null && difference.startsWith("8: ")
-          ? new Known(servers, "8", "Compared with Redis 8, " + difference.substring(3))
-          : new Known(servers, difference == null ? "" : servers, difference);
+          ? new Known(servers, "Compared with Redis 8, " + difference.substring(3))
+          : new Known(servers, difference);
     }
 
-    boolean in(char server) {
-      return servers.indexOf(server) >= 0;
+    boolean in(int server) {
+      return servers.charAt(server) != '-';
     }
 
-    boolean differsFrom(char server) {
-      return differsFrom.indexOf(server) >= 0;
+    String serverNames() {
+      return IntStream.range(0, SERVERS.size())
+          .filter(this::in)
+          .mapToObj(SERVERS::get)
+          .collect(Collectors.joining(" and "));
     }
   }
+
+  /** What COMMAND DOCS says of a command. */
+  private record Declared(String category, String summary) {}
 
   private static Map<String, Known> known() {
     Map<String, Known> known = new TreeMap<>();
@@ -109,24 +127,26 @@ class CommandsPageTest {
     return known;
   }
 
-  /** The summaries by command name, from a node of a shard, which has the commands of all modes. */
-  private static Map<String, String> declared() {
+  /** The commands of a node of a shard, which has those of all modes. */
+  private static Map<String, Declared> declared() {
     CommandTester tester =
         new CommandTester(
             "bind 127.0.0.1\nvigil-group 127.0.0.1:6379\nvigil-shards 127.0.0.1:6379");
-    Map<String, String> summaries = new TreeMap<>();
-    collect(tester.run("COMMAND", "DOCS"), summaries);
-    return summaries;
+    Map<String, Declared> commands = new TreeMap<>();
+    collect(tester.run("COMMAND", "DOCS"), commands);
+    return commands;
   }
 
-  private static void collect(Reply docs, Map<String, String> summaries) {
+  private static void collect(Reply docs, Map<String, Declared> commands) {
     pairs(docs)
         .forEach(
             (name, doc) -> {
               Map<String, Reply> fields = pairs(doc);
-              summaries.put(name.replace('|', ' '), fields.get("summary").asText());
+              commands.put(
+                  name.replace('|', ' '),
+                  new Declared(fields.get("group").asText(), fields.get("summary").asText()));
               if (fields.containsKey("subcommands")) {
-                collect(fields.get("subcommands"), summaries);
+                collect(fields.get("subcommands"), commands);
               }
             });
   }
@@ -146,55 +166,78 @@ class CommandsPageTest {
 
   private static String page() {
     Map<String, Known> known = known();
-    Map<String, String> declared = declared();
+    Map<String, Declared> declared = declared();
     StringBuilder own = new StringBuilder();
+    StringJoiner internal = new StringJoiner(", ");
     StringBuilder differences = new StringBuilder();
-    Map<String, String> byPrefix = new TreeMap<>();
+    Table byCategory = new Table();
+    Table byServers = new Table();
+    Table byPrefix = new Table();
     declared.forEach(
-        (name, summary) -> {
-          if (known.containsKey(name)) {
-            if (known.get(name).difference != null) {
-              differences.append("- " + code(name) + ": " + known.get(name).difference + "\n");
+        (name, command) -> {
+          Known other = known.get(name);
+          if (other != null) {
+            if (other.servers.equals(ALL_SERVERS)) {
+              byCategory.add(command.category, name);
+            } else {
+              byServers.add(other.serverNames(), name);
+            }
+            if (other.difference != null) {
+              differences.append("- " + code(name) + ": " + other.difference + "\n");
             }
           } else if (name.contains(".")) {
             // Some exist only so that a Redis primary's stream can be followed.
             if (!BundledModule.leavesOut(name.toUpperCase(Locale.ROOT))) {
-              byPrefix.merge(
-                  code(name.substring(0, name.indexOf('.'))), code(name), (a, b) -> a + ", " + b);
+              byPrefix.add(code(name.substring(0, name.indexOf('.'))), name);
             }
-          } else if (!name.startsWith("sentinel")) {
-            own.append("| " + code(name) + " | " + summary + " |\n");
+          } else if (name.matches("(import|restore)-.*")) {
+            internal.add(code(name));
+          } else if (!name.matches("sentinel.*|(consistency|shards)( help)?")) {
+            own.append("| " + code(name) + " | " + command.summary + " |\n");
           }
         });
-    StringBuilder modules = new StringBuilder();
-    byPrefix.forEach((prefix, names) -> modules.append("| " + prefix + " | " + names + " |\n"));
-    return PAGE.formatted(own, modules, support(known, declared.keySet()), differences);
+    String missing =
+        known.keySet().stream()
+            .filter(name -> !declared.containsKey(name))
+            .map(name -> name.toUpperCase(Locale.ROOT))
+            .collect(Collectors.joining(", "));
+    String counts = counts(known, declared.keySet());
+    return PAGE.formatted(
+        own, internal, counts, byCategory, byServers, differences, missing, byPrefix);
   }
 
-  private static String support(Map<String, Known> known, Set<String> declared) {
-    StringBuilder page = new StringBuilder();
-    int[] here = new int[3];
-    int[] all = new int[3];
-    StringBuilder rows = new StringBuilder();
-    known.forEach(
-        (name, command) -> {
-          boolean has = declared.contains(name);
-          rows.append("| ").append(code(name)).append(" |");
-          for (int i = 0; i < 3; i++) {
-            char server = "789".charAt(i);
-            boolean there = command.in(server);
-            all[i] += there ? 1 : 0;
-            here[i] += there && has ? 1 : 0;
-            String answer = !has ? "no" : command.differsFrom(server) ? "different" : "yes";
-            rows.append(' ').append(there ? answer : "").append(" |");
-          }
-          rows.append('\n');
-        });
-    page.append("| Supported |");
-    for (int i = 0; i < 3; i++) {
-      page.append(' ').append(here[i]).append(" of ").append(all[i]).append(" |");
+  /** How many of each server's commands Vigil has. */
+  private static String counts(Map<String, Known> known, Set<String> declared) {
+    List<String> counts = new ArrayList<>();
+    for (int i = 0; i < SERVERS.size(); i++) {
+      int server = i;
+      List<String> all =
+          known.keySet().stream().filter(name -> known.get(name).in(server)).toList();
+      long here = all.stream().filter(declared::contains).count();
+      counts.add(
+          here
+              + " of the "
+              + all.size()
+              + (i == 0 ? " commands and subcommands of " : " of ")
+              + SERVERS.get(i));
     }
-    return page.append('\n').append(rows).toString();
+    return counts.get(0) + ", " + counts.get(1) + ", and " + counts.get(2);
+  }
+
+  /** The rows of a Markdown table, each with a label and a list of commands. */
+  private static final class Table {
+    private final Map<String, String> rows = new TreeMap<>();
+
+    void add(String label, String command) {
+      rows.merge(label, code(command), (a, b) -> a + ", " + b);
+    }
+
+    @Override
+    public String toString() {
+      StringBuilder text = new StringBuilder();
+      rows.forEach((label, commands) -> text.append("| " + label + " | " + commands + " |\n"));
+      return text.toString();
+    }
   }
 
   @Test
@@ -205,7 +248,9 @@ class CommandsPageTest {
       Files.writeString(file, page);
     }
     assertThat(Files.readString(file))
-        .as("docs/reference/commands.md; to write it: VIGIL_WRITE_PAGES=yes dev/quick test CommandsPage")
+        .as(
+            "docs/reference/commands.md; to write it: VIGIL_WRITE_PAGES=yes dev/quick test"
+                + " CommandsPage")
         .isEqualTo(page);
   }
 }

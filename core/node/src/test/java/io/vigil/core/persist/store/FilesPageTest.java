@@ -8,12 +8,16 @@ import io.vigil.core.node.StorageTester;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.StringJoiner;
 import org.junit.jupiter.api.Test;
 
-/** Generates the table of state files in {@code docs/reference/files.md}, and keeps its descriptions. */
+/**
+ * Generates the table of state files in {@code docs/reference/files.md}, and keeps its
+ * descriptions.
+ */
 class FilesPageTest {
   private static final Path PAGE = Path.of("../../docs/reference/files.md");
-  private static final String HEAD = "| File | An edit is | What it records |\n|---|---|---|\n";
+  private static final String HEAD = "| File | What it records |\n|---|---|\n";
 
   @Test
   void thePageIsCurrent() throws IOException {
@@ -21,11 +25,16 @@ class FilesPageTest {
     String page = Files.readString(PAGE);
     int start = page.indexOf(HEAD) + HEAD.length();
     StringBuilder wanted = new StringBuilder(page.substring(0, start));
+    StringJoiner editable = new StringJoiner(" and ", "It also undoes edits, except in ", ".");
     for (Sidecar file : Sidecar.values()) {
-      String name = "| `" + file.path(settings).replace("6379", "PORT") + "` |";
-      String row = page.lines().filter(line -> line.startsWith(name)).findAny().orElse("| |");
-      wanted.append(name).append(file.protection == Protection.EXACT ? " Undone " : " Kept ");
-      wanted.append(row.substring(row.lastIndexOf("| "))).append('\n');
+      String name = "`" + file.path(settings).replace("6379", "PORT") + "`";
+      String cell = "| " + name + " |";
+      wanted.append(
+          page.lines().filter(line -> line.startsWith(cell)).findAny().orElse(cell + " |"));
+      wanted.append('\n');
+      if (file.protection != Protection.EXACT) {
+        editable.add(name);
+      }
     }
     wanted.append(page.substring(page.indexOf("\n\n", start) + 1));
     if ("yes".equals(System.getenv("VIGIL_WRITE_PAGES"))) {
@@ -34,6 +43,8 @@ class FilesPageTest {
     assertThat(Files.readString(PAGE))
         .as("docs/reference/files.md; to write it: VIGIL_WRITE_PAGES=yes dev/quick test FilesPage")
         .isEqualTo(wanted.toString())
+        .as("the files whose edits are kept")
+        .contains(editable.toString())
         .as("a file without a description")
         .doesNotContain("| |");
   }
