@@ -13,6 +13,9 @@ import java.util.function.Supplier;
 /**
  * Runs the doctor while a console is open: one examination at a time, however many browsers ask.
  * Called in the core.
+ *
+ * <p>An examination uses the node's own logins, so it reaches only the node and its peers. It skips
+ * the code of function libraries and the rights of the Sentinels' user.
  */
 final class ConsoleDoctor {
   static final long PERIOD_MS = 5_000;

@@ -5,7 +5,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Follows docs/operate/backup.md on a group. {@link ToolExamples} repeats its commands in the other modes.
+ * Follows docs/operate/backup.md on a group. {@link ToolExamples} repeats its commands in the other
+ * modes.
  */
 @Tag("slow")
 @Tag("peer")
@@ -23,14 +24,17 @@ class BackupTasksIT extends OperatorTasks {
                 + " }'");
     flushAndUndo("FLUSHALL");
     terminal.run("redis-cli -e -h db1 set cart:17 wrong");
-    terminal.steps("docs/operate/restore.md#restore-some-keys").with("2026-03-03T14:29:00Z", before).rest();
+    terminal
+        .steps("docs/operate/restore.md#restore-some-keys")
+        .with("2026-03-03T14:29:00Z", before)
+        .rest();
     terminal.follow("docs/operate/backup.md#encryption");
     terminal.follow("docs/operate/backup.md#verify-and-monitor");
     Terminal.Steps file = terminal.steps("docs/operate/restore.md#restore-a-file").next();
     file.run("redis-cli -e -h db1 flushall").typing("yes").rest();
 
     terminal.run("destroy db1 db2 db3");
-    terminal.follow("docs/operate/restore.md#rebuild-from-a-backup");
+    terminal.follow("docs/operate/restore.md#restore-before-the-nodes-start");
 
     flushAndRestoreFile();
   }

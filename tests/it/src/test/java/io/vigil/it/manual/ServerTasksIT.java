@@ -54,7 +54,7 @@ class ServerTasksIT {
   @Test
   void initScript() throws IOException {
     terminal.run("PATH=$PATH:/usr/sbin:/sbin");
-    terminal.follow("docs/operate/monitoring.md#logs-and-process");
+    terminal.follow("docs/operate/monitoring.md#the-process");
     assertThat(terminal.run("tail -n 1 vigil.log")).contains("ready to exit");
   }
 
@@ -146,7 +146,8 @@ class ServerTasksIT {
         .rest();
     followDataTypes();
     Files.writeString(
-        folder.resolve("client.py"), terminal.steps("docs/clients/connect.md#sentinel-clients").text());
+        folder.resolve("client.py"),
+        terminal.steps("docs/clients/connect.md#sentinel-clients").text());
     assertThat(terminal.run("/usr/bin/python3 client.py")).isEqualTo("1");
 
     terminal.follow("docs/operate/monitoring.md#slow-commands-and-hot-keys");
@@ -161,7 +162,9 @@ class ServerTasksIT {
     terminal.run("configure " + NODES + " <<< '" + GROUP + lines + "'");
   }
 
-  /** The steps of docs/operate/security.md#move-a-group-to-tls, after a shortcut that is refused. */
+  /**
+   * The steps of docs/operate/security.md#move-a-group-to-tls, after a shortcut that is refused.
+   */
   @Test
   void aRunningGroupMovesToTls() throws IOException {
     prepareGroup("vigil-group-durability memory\n");
@@ -223,7 +226,8 @@ class ServerTasksIT {
         .contains("tls-files-refused");
     terminal.run(copy + "; " + healthy);
 
-    // The order of docs/operate/security.md#change-the-ca: everybody trusts both, and then the nodes
+    // The order of docs/operate/security.md#change-the-ca: everybody trusts both, and then the
+    // nodes
     // switch.
     terminal.run(
         """

@@ -73,7 +73,7 @@ public final class ToolExamples {
       if (Resp.info(entry, "vigil_group_primary").isEmpty()) {
         realValues.put(" --with users,scripts,settings", "");
       }
-      follow(tool, "docs/operate/restore.md#rebuild-from-a-backup");
+      follow(tool, "docs/operate/restore.md#restore-before-the-nodes-start");
     }
     takeEncryptedSnapshot();
     send("FLUSHALL");
@@ -109,7 +109,8 @@ public final class ToolExamples {
     realValues.put("The source refuses", "...\nThe source refuses");
     realValues.put("shard1.rdb shard2.rdb.gz", saveFiles());
     ImportTool tool = new ImportTool(folder, target);
-    for (String section : List.of("docs/start/migrate.md#import", "docs/start/migrate.md#without-psync")) {
+    for (String section :
+        List.of("docs/start/migrate.md#import", "docs/start/migrate.md#without-psync")) {
       for (Example example : examples(section, "vigil import")) {
         run(tool, example);
         if (!example.command().contains("--check")) {

@@ -30,7 +30,10 @@ import software.amazon.awssdk.regions.providers.AwsRegionProviderChain;
 import software.amazon.awssdk.regions.providers.SystemSettingsRegionProvider;
 import software.amazon.awssdk.services.s3.S3Client;
 
-/** Configures the SDK, whose own providers find the endpoint, the region and the credentials. */
+/**
+ * Configures the SDK, whose own providers find the endpoint, the region and the credentials. A
+ * failure never leads to another endpoint or other CAs.
+ */
 final class S3Settings {
   static final int ATTEMPTS = 4;
 
