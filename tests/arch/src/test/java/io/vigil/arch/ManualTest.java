@@ -1,5 +1,6 @@
 package io.vigil.arch;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -18,6 +19,9 @@ import org.junit.jupiter.api.Test;
 class ManualTest {
   private static final Path CLONE = Path.of("../..").toAbsolutePath().normalize();
   private static final Path TROUBLESHOOTING = CLONE.resolve("docs/operate/troubleshooting.md");
+  private static final String GUIDES = "(start|concepts|clients|operate)/.+";
+  private static final String EVERY_PAGE = "(?!adr/).+";
+  private static final Pattern LINK = Pattern.compile("(docs/[\\w/-]+\\.md(?:#[\\w-]+)?)");
 
   /** The archive and the Debian package have only the files that packaging/manual-files names. */
   @Test
@@ -61,14 +65,32 @@ class ManualTest {
   void theReadmeListsEveryPage() throws IOException {
     String readme = Files.readString(CLONE.resolve("README.md"));
     String table = readme.substring(readme.indexOf("## Documentation"));
-    try (Stream<Path> files = Files.list(CLONE.resolve("docs"))) {
-      assertThat(find("\\(docs/([\\w-]+\\.md)\\)", table))
-          .containsExactlyInAnyOrderElementsOf(
-              files
-                  .map(file -> file.getFileName().toString())
-                  .filter(name -> name.endsWith(".md"))
-                  .toList());
+    assertThat(find("\\((docs/(?!adr/)[\\w/-]+\\.md)\\)", table))
+        .map(CLONE::resolve)
+        .containsExactlyInAnyOrderElementsOf(pages(EVERY_PAGE));
+  }
+
+  /** A manual that grows with every change stops being read, so an addition needs a cut. */
+  @Test
+  void theManualIsShort() throws IOException {
+    assertThat(pages(GUIDES)).hasSizeLessThanOrEqualTo(28);
+    assertThat(words(pages(GUIDES))).as("words in the guides").isLessThanOrEqualTo(32_000);
+    assertThat(words(pages(EVERY_PAGE))).as("words in all pages").isLessThanOrEqualTo(55_000);
+    assertThat(pages("[^/]+")).containsExactly(CLONE.resolve("docs/ARCHITECTURE.md"));
+  }
+
+  private static List<Path> pages(String regex) throws IOException {
+    return files(CLONE.resolve("docs")).stream()
+        .filter(file -> CLONE.relativize(file).toString().matches("docs/" + regex + "\\.md"))
+        .toList();
+  }
+
+  private static int words(List<Path> pages) throws IOException {
+    int words = 0;
+    for (Path page : pages) {
+      words += find("(\\S+)", Files.readString(page)).size();
     }
+    return words;
   }
 
   @Test
@@ -84,49 +106,68 @@ class ManualTest {
   void everyAlertLinksToItsTask() throws IOException {
     String rules = Files.readString(CLONE.resolve("deploy/monitoring/alerts.yml"));
     List<String> runbooks = find("(?s)- alert: .*?runbook: (\\S+)", rules);
-    assertThat(runbooks).isNotEmpty().hasSameSizeAs(find("- alert: (\\w+)", rules));
+    assertThat(runbooks)
+        .isNotEmpty()
+        .hasSameSizeAs(find("- alert: (\\w+)", rules))
+        .allMatch(LINK.asMatchPredicate());
+  }
+
+  /** Logs, the doctor, the console, alerts, the chart, packages, comments and tests name pages. */
+  @Test
+  void everyLinkOutsideTheManualWorks() throws IOException {
+    List<Path> sources = testSources();
+    for (String folder : List.of("bin", "deploy", "packaging", "tests/conformance")) {
+      sources.addAll(files(CLONE.resolve(folder)));
+    }
+    sources.addAll(inModules("src/main"));
     List<Path> pages = files(CLONE.resolve("docs"));
-    for (String link : runbooks) {
+    Set<String> links = new TreeSet<>();
+    for (Path source : sources) {
+      links.addAll(find(LINK.pattern(), Files.readString(source, ISO_8859_1)));
+    }
+    assertThat(links).isNotEmpty();
+    for (String link : links) {
       assertThat(leadsTo(pages, CLONE.resolve("README.md"), link)).as("%s exists", link).isTrue();
     }
   }
 
   /**
    * A test claims the blocks under a heading by naming the page and the anchor in its source, as it
-   * does to read them. The tests themselves are slow, so this also finds a renamed heading early.
+   * does to read them.
    */
   @Test
   void everyCodeBlockIsClaimedByATest() throws IOException {
     Set<String> claimed = new TreeSet<>();
     for (Path source : testSources()) {
-      claimed.addAll(find("(docs/[\\w-]+\\.md#[\\w-]+)", Files.readString(source)));
+      claimed.addAll(find(LINK.pattern(), Files.readString(source)));
     }
-    List<Path> pages = files(CLONE.resolve("docs"));
     List<String> withCode = new ArrayList<>();
-    for (Path page : pages) {
-      if (CLONE.relativize(page).toString().matches("docs/[a-z-]+\\.md")) {
-        withCode.addAll(sectionsWithCode(page));
-      }
+    for (Path page : pages("(?!adr/)[a-z]+/.+")) {
+      withCode.addAll(sectionsWithCode(page));
     }
     assertThat(withCode)
         .isNotEmpty()
         .filteredOn(section -> !claimed.contains(section))
         .as("sections that no test names")
         .isEmpty();
-    for (String link : claimed) {
-      assertThat(leadsTo(pages, CLONE.resolve("README.md"), link)).as("%s exists", link).isTrue();
-    }
   }
 
   private static List<Path> testSources() throws IOException {
-    List<Path> sources = new ArrayList<>(files(CLONE.resolve("packaging/tests")));
+    List<Path> sources = inModules("src/test/java");
+    sources.addAll(files(CLONE.resolve("packaging/tests")));
+    sources.removeIf(file -> !file.toString().matches(".*\\.(java|py)"));
+    return sources;
+  }
+
+  private static List<Path> inModules(String folder) throws IOException {
+    List<Path> sources = new ArrayList<>();
     for (String module : SizeTest.modules()) {
-      Path tests = CLONE.resolve(module).resolve("src/test/java");
-      if (Files.isDirectory(tests)) {
-        sources.addAll(files(tests));
+      Path root = CLONE.resolve(module).resolve(folder);
+      if (Files.isDirectory(root)) {
+        sources.addAll(files(root));
       }
     }
-    return sources.stream().filter(file -> file.toString().matches(".*\\.(java|py)")).toList();
+    return sources;
   }
 
   private static Set<String> sectionsWithCode(Path page) throws IOException {

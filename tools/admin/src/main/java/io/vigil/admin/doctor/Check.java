@@ -96,7 +96,8 @@ enum Check {
           + " stop no other node."),
   ONLY_COPY_MISSING(
       "Start that node with its data directory. If its data are lost for good, CONSISTENCY"
-          + " ACCEPT-LOSS on a data node goes on without the latest writes; see docs/concepts/deployments.md."),
+          + " ACCEPT-LOSS on a data node goes on without the latest writes; see"
+          + " docs/operate/recovery.md."),
   WITNESS_DIFFERS(
       "Give every node the same vigil-group-witness line, or none, and restart those that change,"
           + " one at a time. A node becomes the witness only with an empty data directory."),
