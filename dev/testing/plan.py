@@ -15,8 +15,10 @@ SUITES = ["redis-suite", "sentinel-suite", "cluster-suite"]
 KINDS = ["static", "unit", "architecture", "simulator", "clients", "integration", "compatibility", "install", *SUITES]
 NAMED_KINDS = ["hosts", "soak"]  # they take hours, so --all runs them only by name
 
+UPGRADES = ["it/RollingUpgradeIT", "it/SentinelMigrationIT", "it/ClusterMigrationIT"]
+
 # The kinds and jobs of --all that --release runs after both tiers of CI. All of it must fit in two hours on two cores.
-RELEASE = ["it/StoredFormatsIT", "it/RollingUpgradeIT", "compatibility", "install", "it/OutageMatrixIT", "soak/short"]
+RELEASE = ["it/StoredFormatsIT", *UPGRADES, "compatibility", "install", "it/OutageMatrixIT", "soak/short"]
 
 TEST_CLASS = r".*(Test|Tests|IT)"
 ALL_CLASSES = "--scan-classpath=target/test-classes"

@@ -112,6 +112,11 @@ final class FixtureScript implements AutoCloseable {
               path,
               withParents(folder.resolve(rest.getFirst())),
               StandardCopyOption.REPLACE_EXISTING);
+      case "repeat" -> {
+        for (int n = 1; n <= Integer.parseInt(name); n++) {
+          check(step.split(" ", 3)[2].replace("@N@", Integer.toString(n)));
+        }
+      }
       case "delete" -> Files.delete(path);
       case "start" -> start(name, rest);
       case "on" -> connectTo(Integer.parseInt(name));
