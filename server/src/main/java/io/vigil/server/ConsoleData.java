@@ -22,6 +22,11 @@ import java.util.function.Supplier;
 /**
  * The JSON that the web console fetches. Its methods are called in the core, and the suppliers that
  * they return outside it, so that commands do not wait for the formatting.
+ *
+ * <p>A replica's lag counts unacknowledged bytes, so it can include a second of writes that it has
+ * already received. The console marks an estimated lag as approximate, draws a link of unknown
+ * state in grey, and shows memory against the lower of {@code maxmemory} and the data limit. Only
+ * the leading Sentinel, or the winner of a cluster's election, has every vote of a failover.
  */
 final class ConsoleData {
   private final Settings settings;

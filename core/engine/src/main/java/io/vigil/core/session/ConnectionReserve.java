@@ -50,6 +50,7 @@ public final class ConnectionReserve {
     PROVING(16),
     NODE(32),
     PROXY(32),
+    /** Its user may run CONFIG GET, CONFIG SET, CLIENT LIST or CLIENT KILL. */
     OPERATOR(8);
 
     final int connections;

@@ -16,6 +16,12 @@ import java.util.stream.Stream;
 /**
  * Combines the nodes' observations into what the console shows. They come as one list or history
  * for each shard. It needs no core.
+ *
+ * <p>Throughput counts each command once, and the clients leave out the links between nodes. The
+ * busiest commands are ranked by execution time. Latency is sampled, without blocking commands, and
+ * excludes the hop from a proxy or another shard. No panel counts replication, heartbeats, logins,
+ * INFO, CONFIG GET, ACL, FUNCTION LIST or SENTINEL. A crash loses a node's last five seconds, so
+ * the throughput seems to dip just before a failover.
  */
 final class HistoryView {
   private static final int BUSIEST = 10;
