@@ -7,7 +7,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** The directives that Vigil accepts only so that the files of Redis and Valkey load. */
+/**
+ * The directives that Vigil accepts only so that the files of Redis and Valkey load.
+ *
+ * <p>Most tune their internals, or features of Redis 8.10, 8.12 and Valkey 9.2 that Vigil lacks.
+ * Vigil has its own allocator and data structures. It needs no second channel for a full sync,
+ * because the primary buffers the writes, up to {@code vigil-backlog-limit}. It never compresses
+ * the replication stream, and always batches its writes per iteration of the event loop.
+ */
 final class WithoutEffect {
   private static final Pattern NAMES =
       Pattern.compile(

@@ -6,7 +6,7 @@ import java.util.Map;
 /**
  * What fields of INFO are called as metrics: the names that redis_exporter has given them, so that
  * dashboards and alerts made for it go on working. Behind each field stands its name without {@code
- * redis_}, where it has another.
+ * redis_}, where it has another. A few names stay although {@code promtool check metrics} objects.
  */
 final class MetricNames {
   static final Map<String, String> GAUGES =

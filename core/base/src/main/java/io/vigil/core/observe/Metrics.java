@@ -4,7 +4,10 @@ import io.vigil.core.base.ByteText;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Samples in Prometheus's text format, version 0.0.4. Labels are names and values in turn. */
+/**
+ * Samples in Prometheus's text format, version 0.0.4. Labels are names and values in turn. A byte
+ * that is not UTF-8 is written as {@code \xNN}.
+ */
 public final class Metrics {
   private record Family(String type, String help, Map<String, Object> samples) {}
 

@@ -17,7 +17,8 @@ import java.util.regex.Pattern;
 
 /**
  * INFO userstats. After each burst, the growth of the node's and the connection's counters is
- * charged to the client's user, so that a single command has no further work.
+ * charged to the client's user, so that a single command has no further work. Serving a blocked
+ * client therefore counts for the user whose write has woken it.
  */
 public final class UserStats {
   private static final int SHOWN_USERS = 50;

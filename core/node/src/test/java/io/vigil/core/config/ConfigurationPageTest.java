@@ -47,8 +47,8 @@ class ConfigurationPageTest {
       %s
       ## Redis and Valkey directives
 
-      These mean what they do in `redis.conf` or `valkey.conf`, and the notes are [as above](#vigil-directives).
-      `appendonly` is `yes` if you set neither it nor `save`.
+      These mean what they do in `redis.conf` or `valkey.conf`, with [some exceptions](#values-that-behave-differently). The notes are [as above](#vigil-directives).
+      `appendonly` [defaults to `no`](../operate/persistence.md#the-default) if you set `save`.
 
       | Directive | Default | Notes |
       |---|---|---|
@@ -60,7 +60,7 @@ class ConfigurationPageTest {
       ### Directives without effect
 
       Vigil accepts these only so that existing files load. They tune internals or features that it does not have.
-      For example, it always frees memory incrementally and validates payloads, and a replica keeps running after disk errors and resyncs after stream errors.
+      For example, it always identifies as Redis, frees memory incrementally and validates payloads, and a replica keeps running after disk errors and resyncs after stream errors.
       At the start, a warning names those that you have set, apart from `search-*`.
 
       %s.
@@ -85,8 +85,9 @@ class ConfigurationPageTest {
 
   private static Settings settings() {
     Settings settings = new Settings(new ManualEnv().env(new MemoryDisk()).host());
-    // A node derives this default when it starts.
+    // A server derives these defaults when it starts (KeyspaceSettings, DefaultAof).
     settings.setMaxListpackEntries.defaultTo(settings.redisVersion().setMaxListpackEntries());
+    settings.appendOnly.imply("yes", false);
     return settings;
   }
 
@@ -159,8 +160,10 @@ class ConfigurationPageTest {
     return String.format("| %s | `%s` | %s |", names(directive), defaultValue(directive), notes);
   }
 
+  /** What CONFIG GET shows, except that sizes have a unit and {@code dir} is relative. */
   private static String defaultValue(Directive directive) {
-    if (directive instanceof NumberDirective number) {
+    if (directive instanceof NumberDirective number
+        && number.text().equals(Long.toString(number.get()))) {
       return number.readable(number.get());
     }
     if (directive instanceof WorkingDirectory) {

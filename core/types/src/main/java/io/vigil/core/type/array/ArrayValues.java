@@ -28,6 +28,7 @@ public final class ArrayValues extends CollectionValues {
   /** The {@link #next} of an array into which nothing can be inserted any more. */
   public static final long EXHAUSTED = -1;
 
+  /** DEBUG DIGEST collapses longer gaps, unlike in Redis. */
   private static final long LONGEST_DIGESTED_GAP = 1000;
 
   private ArrayValues(Database database) {
