@@ -87,7 +87,7 @@ group:
   # With TLS, the certificate must also name that Service.
   readPort: 0
   # Adds a pod that votes but stores no data, so that server.count can be 2 (or 4). Not with shards.
-  # An upgrade never restarts that pod: its notes have the command. See docs/operate/containers.md.
+  # An upgrade never restarts that pod: its notes have the command. See docs/operate/containers.md#two-copies-and-a-witness.
   # To convert a running group of three, set this and server.count=2 in an upgrade that changes nothing else. No data node
   # restarts and no volume is deleted, but the group cannot lose a pod until the witness is ready.
   # To undo that, delete the claim data-NAME-server-2, and set both values back in the same way. Delete the claim before a

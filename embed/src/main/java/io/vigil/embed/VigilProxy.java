@@ -30,6 +30,10 @@ import javax.net.ssl.SSLParameters;
  *
  * <p>Clients log in as they would on a node. The proxy logs to the {@link System.Logger} named
  * {@code io.vigil.proxy}, and restarts on the same port if it fails. Thread-safe.
+ *
+ * <p>It needs no JVM flags, and drops log lines while the log is blocked. It resolves names itself,
+ * to find a node's new address. The JVM's DNS cache applies only outside Linux, with a custom
+ * resolver provider, or if no answer comes within 200 ms.
  */
 public final class VigilProxy implements AutoCloseable {
   private final Blueprint blueprint;

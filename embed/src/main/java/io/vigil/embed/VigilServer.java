@@ -28,6 +28,8 @@ import java.util.function.Predicate;
  *   Jedis jedis = new Jedis(server.host(), server.port());
  * }
  * }</pre>
+ *
+ * <p>Thread-safe.
  */
 public final class VigilServer extends VigilNode {
   private final Life first;
@@ -319,7 +321,10 @@ public final class VigilServer extends VigilNode {
       return port != 0 || directory != null || directives.has("tls-port|cluster-port|unixsocket");
     }
 
-    /** Sends log lines to {@code lines}, on the server's threads. By default they are discarded. */
+    /**
+     * Sends log lines to {@code lines}, on the server's threads. By default they are discarded. The
+     * callback must not wait for this server.
+     */
     public Builder log(Consumer<String> lines) {
       log = Objects.requireNonNull(lines);
       return this;

@@ -22,6 +22,8 @@ import reactor.core.scheduler.Schedulers;
 /**
  * Makes a cache's puts and evictions wait for their reply. Spring Data Redis 4 sends them in the
  * background and drops their errors. Its {@code immediateWrites()} would also block event loops.
+ *
+ * <p>It also reaches a {@code RedisCacheManager} inside another cache manager or a resolver.
  */
 final class CacheAdapter {
   private static final String SINCE_4 =

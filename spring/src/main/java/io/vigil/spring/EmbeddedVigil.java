@@ -21,7 +21,7 @@ import java.lang.annotation.Target;
  * }</pre>
  *
  * <p>Faults are healed after each test, once no other test of the context is running. The clock is
- * reset after each class.
+ * reset after each class, and keys keep their absolute expiry times.
  */
 @Documented
 @Inherited

@@ -15,6 +15,8 @@ import java.util.Queue;
  * Keeps one Lettuce channel's commands and replies on the heap, except while they cross the socket.
  * Otherwise each connection would hold direct memory for its largest reply, and a buildpack's image
  * has only 10 MB of it.
+ *
+ * <p>If the heap runs out, the call fails and its connection is replaced.
  */
 final class LettuceBuffers extends AbstractByteBufAllocator {
   private static final int MAX_IDLE_BYTES = 1 << 20;

@@ -25,6 +25,8 @@ import java.util.regex.Pattern;
  *
  * <p>It extends {@link CommandListenerWriter} because Lettuce looks through that type for the
  * writer that applies timeouts.
+ *
+ * <p>Reactive callers keep their one connection.
  */
 final class ReadSplitter extends CommandListenerWriter {
   private static final int BUCKETS = 1021;

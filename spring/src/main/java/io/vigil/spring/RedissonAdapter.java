@@ -18,7 +18,12 @@ import org.redisson.connection.MasterSlaveEntry;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.util.ClassUtils;
 
-/** Inspects and guards Redisson's clients. Use it only if Redisson is on the class path. */
+/**
+ * Inspects and guards Redisson's clients. Use it only if Redisson is on the class path.
+ *
+ * <p>Clients reconnect every 100 ms, except that one from the application's own {@code
+ * Redisson.create} keeps its delay.
+ */
 final class RedissonAdapter {
   /** By name, because it is in a jar of its own. */
   private static final String FACTORY =

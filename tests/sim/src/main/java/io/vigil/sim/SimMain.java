@@ -17,8 +17,9 @@ import java.util.function.LongFunction;
  * </pre>
  *
  * Each seed is a primary with replicas and Sentinels; with {@code --cluster} before the rest, a
- * cluster. In a Sentinel group, odd seeds overlap faults ({@link World}) and even seeds run one
- * incident at a time ({@link IncidentWorld}).
+ * cluster ({@link ClusterWorld}, or {@link ClusterIncidentWorld} with {@code --cluster-incidents}).
+ * In a Sentinel group, odd seeds overlap faults ({@link World}) and even seeds run one incident at
+ * a time ({@link IncidentWorld}).
  *
  * <p>{@code --strong} checks groups and clusters in strong mode for linearizability ({@link
  * StrongWorld}). Its control, {@code --async}, must make seeds fail.

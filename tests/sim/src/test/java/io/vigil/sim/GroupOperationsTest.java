@@ -12,7 +12,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The procedures of docs/operate/group.md. Node n is {@code noden:6379}, at 10.0.0.n. */
+/**
+ * The procedures of docs/operate/group.md and docs/operate/nodes.md. Node n is {@code noden:6379},
+ * at 10.0.0.n.
+ */
 final class GroupOperationsTest {
   private static final long PLANNED_PAUSE_MS = 50;
   private static final String FAILBACK = "vigil-group-failback yes";

@@ -20,7 +20,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Sends the same pipelines to one server and to shards, through their nodes and a proxy, while a
- * third shard joins and the second leaves. Only these differences of docs/operate/shards.md are allowed:
+ * third shard joins and the second leaves. Only these differences of docs/operate/shards.md and
+ * docs/reference/routing.md are allowed:
  *
  * <ul>
  *   <li>KEYS and SCAN have another order.

@@ -18,6 +18,9 @@ import java.util.stream.Stream;
 /**
  * The memory that the entries of events take until their command has ended, so that a command whose
  * entries would not fit is refused before its first change.
+ *
+ * <p>An entry takes about 600 bytes, and several copies of its key. Expiry is not refused, but goes
+ * on in smaller steps.
  */
 public final class EntryPrices {
   /** The objects of an entry that waits, with its user and client. */

@@ -34,6 +34,9 @@ import java.util.function.BiConsumer;
  * may exceed {@code maxmemory}: writes leave 8 to 32 MiB of the heap for them, and eviction takes
  * none that a group has yet to acknowledge. A stream without groups that fills this room loses its
  * older half.
+ *
+ * <p>A key that expires while the server is down gets its entry after the start. Shards and
+ * clusters have no event streams, because a key and the stream could be on different nodes.
  */
 public final class EventStreams {
   private static final byte[] XADD = Latin1.bytes("XADD");

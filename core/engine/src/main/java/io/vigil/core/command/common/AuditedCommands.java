@@ -14,6 +14,9 @@ import java.util.function.Predicate;
  * Wraps the commands that declare an {@link Audit}, so that the others pay nothing. A command that
  * fails gets no line: it has changed nothing, and any of its arguments may be a misplaced password.
  *
+ * <p>SHUTDOWN, DEBUG and SENTINEL SET are logged before they run, and DEBUG without its arguments.
+ * A CONFIG SET that changes both a replica and its group is logged by the replica and the primary.
+ *
  * @param isExempt true for a call that another node logs, or that changes only a copy of the data
  */
 public record AuditedCommands(Predicate<Invocation> isExempt) {
