@@ -1,7 +1,7 @@
 package io.vigil.core.config;
 
+import io.vigil.core.base.RedisVersion;
 import io.vigil.core.base.SplitArguments;
-import io.vigil.core.base.Version;
 import io.vigil.core.config.Directive.Rule;
 import io.vigil.core.env.Disk;
 import io.vigil.core.env.Host;
@@ -357,9 +357,8 @@ public final class ConfigLoader {
                 + shown
                 + "'\n";
     String file = place == null || place.file() == null ? "" : "\nIn the file " + place.file();
-    return new ConfigError(
-        "\n*** FATAL CONFIG FILE ERROR (Redis " + Version.REDIS + ") ***\n" + where + why + file,
-        place == null ? why : shown + ": " + why);
+    String banner = "\n*** FATAL CONFIG FILE ERROR (Redis " + RedisVersion.V8.text() + ") ***\n";
+    return new ConfigError(banner + where + why + file, place == null ? why : shown + ": " + why);
   }
 
   private void line(Place place) throws Malformed, ConfigError {

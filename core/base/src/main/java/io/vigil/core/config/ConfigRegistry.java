@@ -67,11 +67,11 @@ public final class ConfigRegistry {
 
   /** False if {@code value} is the directive's current one, in any spelling, or invalid. */
   public boolean wouldChange(Directive directive, String value) {
-    Object memento = directive.memento();
+    Directive.Saved saved = directive.save();
     String before = directive.text();
     boolean changes =
         directive.assign(directive.split(value)) == null && !directive.text().equals(before);
-    directive.restore(memento);
+    directive.revert(saved);
     return changes;
   }
 
@@ -162,9 +162,9 @@ public final class ConfigRegistry {
     if (refusal != null) {
       return refusal;
     }
-    List<Object> before = new ArrayList<>();
+    List<Directive.Saved> before = new ArrayList<>();
     for (Entry target : targets) {
-      before.add(target.directive().memento());
+      before.add(target.directive().save());
     }
     for (int i = 0; i < targets.size(); i++) {
       Directive directive = targets.get(i).directive();
@@ -231,20 +231,21 @@ public final class ConfigRegistry {
     return null;
   }
 
-  private static void restore(List<Entry> targets, List<Object> before) {
+  private static void restore(List<Entry> targets, List<Directive.Saved> before) {
     for (int i = targets.size() - 1; i >= 0; i--) {
-      targets.get(i).directive().restore(before.get(i));
+      targets.get(i).directive().revert(before.get(i));
     }
   }
 
-  private String apply(List<Entry> targets, List<Object> before) {
+  private String apply(List<Entry> targets, List<Directive.Saved> before) {
     Map<ChangeHook, String> calls = new LinkedHashMap<>();
     List<Runnable> last = new ArrayList<>();
     for (int i = 0; i < targets.size(); i++) {
       Directive directive = targets.get(i).directive();
       ChangeHook hook = hooks.get(directive.name());
       boolean changed =
-          directive.has(Rule.VOLATILE) || !Objects.equals(directive.memento(), before.get(i));
+          directive.has(Rule.VOLATILE)
+              || !Objects.equals(directive.memento(), before.get(i).memento());
       if (hook != null && changed) {
         calls.putIfAbsent(hook, targets.get(i).name());
       }

@@ -40,6 +40,8 @@ public abstract sealed class Directive
     VOLATILE,
     /** Replicated where nodes share state. Every other directive is node-local. */
     GROUP_WIDE,
+    /** Setting it to its default has an effect, so CONFIG REWRITE keeps that. */
+    ASSIGNMENT_COUNTS,
     /** Takes several words. */
     MULTIPLE
   }
@@ -50,6 +52,10 @@ public abstract sealed class Directive
   private Supplier<String> unavailable = () -> null;
   private String implied;
   private boolean hasOwnLine;
+  private boolean assigned;
+
+  /** What a refused or tentative assignment must put back. */
+  record Saved(Object memento, boolean assigned) {}
 
   Directive(String name) {
     this.name = name;
@@ -113,6 +119,29 @@ public abstract sealed class Directive
   /** The user has set the value, so it no longer counts as implied. */
   void markStated() {
     hasOwnLine = true;
+  }
+
+  /** True once the configuration or CONFIG SET has given a flag or number a value. */
+  public boolean isAssigned() {
+    return assigned;
+  }
+
+  void markAssigned() {
+    assigned = true;
+  }
+
+  /** True if CONFIG REWRITE must write it even with its default value. */
+  boolean isAssignedToEffect() {
+    return assigned && has(Rule.ASSIGNMENT_COUNTS);
+  }
+
+  Saved save() {
+    return new Saved(memento(), assigned);
+  }
+
+  void revert(Saved saved) {
+    restore(saved.memento());
+    assigned = saved.assigned();
   }
 
   /** True if another directive implies a different value. */

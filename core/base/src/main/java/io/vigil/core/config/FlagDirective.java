@@ -6,7 +6,6 @@ import java.util.List;
 public final class FlagDirective extends Directive {
   private final boolean initial;
   private boolean value;
-  private boolean assigned;
   private List<String> wordsForYes = List.of();
   private List<String> wordsForNo = List.of();
 
@@ -28,13 +27,13 @@ public final class FlagDirective extends Directive {
     return this;
   }
 
-  public boolean get() {
-    return value;
+  FlagDirective countingAssignment() {
+    add(Rule.ASSIGNMENT_COUNTS);
+    return this;
   }
 
-  /** True once the configuration or CONFIG SET has given it a value, even the default. */
-  public boolean isAssigned() {
-    return assigned;
+  public boolean get() {
+    return value;
   }
 
   /** Sets the value without any check: for what a node adjusts itself. */
@@ -59,7 +58,7 @@ public final class FlagDirective extends Directive {
       return "argument must be 'yes' or 'no'";
     }
     value = yes;
-    assigned = true;
+    markAssigned();
     return null;
   }
 
@@ -79,6 +78,6 @@ public final class FlagDirective extends Directive {
 
   @Override
   void rewrite(ConfigFile file) {
-    file.put(name(), name() + " " + text(), value != initial);
+    file.put(name(), name() + " " + text(), value != initial || isAssignedToEffect());
   }
 }

@@ -28,7 +28,6 @@ public final class NumberDirective extends Directive {
   private final long high;
   private final boolean unsigned;
   private long initial;
-  private boolean assigned;
   private long least = Long.MIN_VALUE;
   private long most = Long.MAX_VALUE;
   private long value;
@@ -70,19 +69,19 @@ public final class NumberDirective extends Directive {
   /** Changes the default, and with it the value unless one was configured. */
   public void defaultTo(long newDefault) {
     initial = newDefault;
-    if (!assigned) {
+    if (!isAssigned()) {
       value = newDefault;
     }
   }
 
-  /** True if the configuration or a command has set it, even to its default. */
-  public boolean isAssigned() {
-    return assigned;
+  NumberDirective countingAssignment() {
+    add(Rule.ASSIGNMENT_COUNTS);
+    return this;
   }
 
   /** Leaves the value to the node, which {@link #adjust}s it, until one is configured. */
   void automate() {
-    automatic = !assigned;
+    automatic = !isAssigned();
     lacksDefault = true;
   }
 
@@ -163,7 +162,7 @@ public final class NumberDirective extends Directive {
     String error = range(parsed.getAsLong());
     if (error == null) {
       value = Arithmetic.clamp(parsed.getAsLong(), least, most);
-      assigned = true;
+      markAssigned();
       automatic = false;
     }
     return error;
@@ -238,7 +237,7 @@ public final class NumberDirective extends Directive {
     file.put(
         name(),
         name() + " " + (inUnits ? inUnits(value) : text()),
-        lacksDefault || value != initial);
+        lacksDefault || value != initial || isAssignedToEffect());
   }
 
   /** An unsigned number of bytes in the largest unit that divides them. */

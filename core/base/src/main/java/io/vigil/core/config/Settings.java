@@ -25,7 +25,8 @@ import java.util.List;
  * <p>Some directives steer what this version does not have. Their initial values are taken, and so
  * is any value that changes nothing; a value that asks for the missing thing is refused (see {@link
  * #refuseWhatIsMissing}). Some have no meaning on a Java virtual machine (the defragmenter,
- * jemalloc, transparent huge pages); they are kept and shown, and docs/reference/configuration.md lists them.
+ * jemalloc, transparent huge pages); they are kept and shown, and docs/reference/configuration.md
+ * lists them.
  *
  * <p>Read a directive where it is used. For a value that is costly to derive, use {@link
  * ConfigRegistry#follow}.
@@ -83,7 +84,7 @@ public final class Settings {
   public final FlagDirective replicaLazyFlush =
       alias(flag("replica-lazy-flush", false), "slave-lazy-flush");
   public final FlagDirective replicaServeStaleData =
-      alias(flag("replica-serve-stale-data", true), "slave-serve-stale-data");
+      alias(flag("replica-serve-stale-data", true).countingAssignment(), "slave-serve-stale-data");
   public final FlagDirective replicaReadOnly =
       alias(flag("replica-read-only", true), "slave-read-only");
   public final FlagDirective replicaIgnoreMaxmemory =
@@ -591,7 +592,7 @@ public final class Settings {
 
   /** Milliseconds for which commands wait for a primary; if unset, longer in a silent network. */
   public final NumberDirective vigilGroupClientTimeoutMs =
-      number("vigil-group-client-timeout", 100, 3_600_000, 5000);
+      number("vigil-group-client-timeout", 100, 3_600_000, 5000).countingAssignment();
 
   /** Without a primary, a command that has not run gets MASTERDOWN, not a closed connection. */
   public final FlagDirective vigilGroupOutageErrors = flag("vigil-group-outage-errors", false);
@@ -617,7 +618,9 @@ public final class Settings {
   public final KeyPrefixes vigilGroupNearCache =
       groupWide(declare(new KeyPrefixes("vigil-group-near-cache")));
 
-  /** A stream, the [key events](../clients/events.md) that become its entries, and a key pattern. */
+  /**
+   * A stream, the [key events](../clients/events.md) that become its entries, and a key pattern.
+   */
   public final EventRules vigilEventStream =
       groupWide(declare(new EventRules("vigil-event-stream")));
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ConfigLoaderTest {
-  private static final String FATAL = "\n*** FATAL CONFIG FILE ERROR (Redis 7.2.4) ***\n";
+  private static final String FATAL = "\n*** FATAL CONFIG FILE ERROR (Redis 8.8.0) ***\n";
 
   private final TestWorld world = new TestWorld();
   private final Settings settings = new Settings(world);

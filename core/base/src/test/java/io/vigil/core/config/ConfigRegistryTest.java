@@ -198,6 +198,24 @@ class ConfigRegistryTest {
         .containsOnlyOnce("# Generated");
   }
 
+  @Test
+  void rewriteKeepsADefaultWhoseAssignmentHasAnEffect() throws Exception {
+    ConfigRewriter rewriter = rewriter("");
+    assertThat(rewriter.content()).doesNotContain("stale-data", "client-timeout");
+    set("replica-serve-stale-data", "yes", "vigil-group-client-timeout", "5000", "timeout", "0");
+    assertThat(rewriter.content())
+        .contains("\nreplica-serve-stale-data yes\n", "\nvigil-group-client-timeout 5000\n")
+        .doesNotContain("\ntimeout");
+  }
+
+  @Test
+  void aRefusedOrTentativeAssignmentDoesNotCount() {
+    assertThat(set("replica-serve-stale-data", "yes", "timeout", "x")).startsWith("ERR");
+    assertThat(registry.wouldChange(settings.vigilGroupClientTimeoutMs, "7000")).isTrue();
+    assertThat(settings.replicaServeStaleData.isAssigned()).isFalse();
+    assertThat(settings.vigilGroupClientTimeoutMs.isAssigned()).isFalse();
+  }
+
   /** Whom it follows stands in the file of the cluster. */
   @Test
   void rewriteNamesNoPrimaryOfANodeOfACluster() throws Exception {

@@ -224,7 +224,7 @@ class StartIT {
           .contains(
               """
 
-              *** FATAL CONFIG FILE ERROR (Redis 7.2.4) ***
+              *** FATAL CONFIG FILE ERROR (Redis 8.8.0) ***
               Reading the configuration file, at line 3
               >>> 'no-such-directive yes'
               Bad directive or wrong number of arguments
