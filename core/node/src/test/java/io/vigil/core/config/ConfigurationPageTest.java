@@ -49,6 +49,7 @@ class ConfigurationPageTest {
 
       These mean what they do in `redis.conf` or `valkey.conf`, with [some exceptions](#values-that-behave-differently). The notes are [as above](#vigil-directives).
       `appendonly` [defaults to `no`](../operate/persistence.md#the-default) if you set `save`.
+      Setting `replica-serve-stale-data yes` [also affects a new replica](../operate/sentinel.md#full-sync).
 
       | Directive | Default | Notes |
       |---|---|---|
