@@ -481,9 +481,14 @@ class PodTest(InstallTest):
         self.install("sentinel")
         primary = self.primary()
         others = [pod for pod in self.release.pods if pod is not primary]
+        sentinels = [pod for pod in others if "sentinel" in pod.name]
         for pod in others:
-            pod.delete(signal.SIGTERM)
+            if pod not in sentinels:
+                pod.delete(signal.SIGTERM)
+        # Only with its Sentinels may the primary go on without its replicas.
         redis.Redis(primary.ip, **self.options).set("unreplicated", 1)
+        for pod in sentinels:
+            pod.delete(signal.SIGTERM)
         primary.delete(signal.SIGKILL)
         for pod in others:
             pod.start()
