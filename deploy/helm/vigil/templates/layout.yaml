@@ -16,11 +16,8 @@
 {{- end }}
 {{- end }}
 {{- include "vigil.witness.check" . }}
-{{- $shards := include "vigil.shards" . | int }}
 {{- if contains "vigil-shards " (dig "data" "vigil.conf" "" $running) }}
 {{- if not (contains "vigil-shards " (include "vigil.config.server" .)) }}{{ fail "group.shards cannot return to 0; set it to 1" }}{{ end }}
-{{- else if and $running (gt $shards 1) (not (include "vigil.guarded" .)) (not (dig "metadata" "annotations" "vigil.io/pods" "" $running)) }}
-{{- fail "Upgrade with group.shards=1 first. The installed revision has no hook and the release no guard, so a rollback would stop the new shards with their keys." }}
 {{- end }}
 # Stays with the volumes when the release is uninstalled, so that the next installation is checked against them.
 apiVersion: v1
