@@ -252,7 +252,10 @@ class SilentNodesTest(LifecycleTest):
         self.deploy(GROUP, chart=self.previous_chart())
         self.deploy(GROUP, "--reuse-values")
         self.helm("rollback", "vigil", "1")
-        self.assertIn("group.shards=1 first", self.deploy(f"{GROUP},group.shards=2,updateGuard=false", status=1))
+        self.deploy(f"{GROUP},group.shards=2")
+        self.await_size_guard()
+        self.helm("rollback", "vigil", "1", status=1)
+        self.assertEqual(self.sizes(), {"server": 3, "shard-1": 3})
 
     def test_an_atomic_upgrade_that_removes_nothing_rolls_back(self) -> None:
         self.deploy(GROUP)
@@ -306,8 +309,11 @@ class UpdateGuardTest(LifecycleTest):
 class DrainTest(LifecycleTest):
     """The hook against running nodes, under writes."""
 
+    def manifests(self) -> list[dict]:
+        return list(filter(None, yaml.safe_load_all(self.helm("get", "manifest", "vigil"))))
+
     def create_pods(self) -> None:
-        self.release = Release(self, filter(None, yaml.safe_load_all(self.helm("get", "manifest", "vigil"))), {})
+        self.release = Release(self, self.manifests(), {})
         self.hooks.resolver = self.release.resolver
 
     def start_pods(self) -> None:
@@ -360,8 +366,12 @@ class DrainTest(LifecycleTest):
         workload.verify()
 
     def test_a_shard_that_waits_to_join_can_shrink_and_go(self) -> None:
+        self.deploy(f"{GROUP},group.shards=1,server.count=4")
+        (alone,) = (each for each in self.manifests() if "vigil.conf" in each.get("data", {}))
         self.deploy(f"{GROUP},group.shards=2,server.count=4")
         self.create_pods()
+        # The first group started before the upgrade. With the new file, it would wait for the second.
+        self.release.objects["ConfigMap", "vigil-server"] = alone
         first, second = self.release.pods[:4], self.release.pods[4:]
         for pod in first:
             pod.start()

@@ -14,6 +14,7 @@ CLI = "vigil-cli --tls --cacert ca.pem"
 
 
 def matches(shown: str, output: str) -> bool:
+    shown = shown.replace("(integer) ", "")  # vigil-cli prints that only to a terminal
     shown, output = (EVENT_ID.sub("ID", " ".join(text.split())) for text in (shown, output))
     return bool(re.fullmatch(".*".join(re.escape(part.strip()) for part in shown.split("...")), output))
 
