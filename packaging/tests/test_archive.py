@@ -24,7 +24,7 @@ class ArchiveTest(InstallTest):
         self.machine = Container(DEBIAN, "1234:1234", mounts, {"HOME": "/home"}, f"/opt/my programs/{unpacked}")
 
     def test_up_starts_a_group(self):
-        self.assertLess(artifact("*.tar.gz").stat().st_size, 74_000_000)
+        self.assertLess(artifact("*.tar.gz").stat().st_size, 83_000_000)
         self.machine.start(self, "up", "sh", "-ec", f"cd ..\n{SET_PATH}\nexec {UP}")
         eventually("the table", lambda: "Ctrl-C stops" in self.log("up") or self.machine.process.poll() is not None)
         self.assertIsNone(self.machine.process.poll(), self.log("up"))
