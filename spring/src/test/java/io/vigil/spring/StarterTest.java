@@ -141,7 +141,9 @@ class StarterTest {
     }
   }
 
-  /** The bean of docs/clients/connect.md#health-checks, with the imports of this version of Boot. */
+  /**
+   * The bean of docs/clients/connect.md#health-checks, with the imports of this version of Boot.
+   */
   private static URLClassLoader compileDocumentedCheck(Path folder) throws IOException {
     String source =
         """

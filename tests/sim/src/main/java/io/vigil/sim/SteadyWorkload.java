@@ -21,8 +21,8 @@ import java.util.function.Predicate;
  *
  * <p>Each answered command must be applied once and no refused one at all, and a subscriber must
  * get each message once. A client of a surviving node may wait at most 200 ms longer than the
- * failover, and be closed only as docs/clients/outages.md allows. No memory may remain for
- * clients that have left.
+ * failover, and be closed only as docs/clients/outages.md allows. No memory may remain for clients
+ * that have left.
  */
 final class SteadyWorkload {
   static final String WRONG_REPLY = "Not applied exactly once, in order and with its true reply";

@@ -5,7 +5,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Where Vigil may differ from Redis 8.8: by the clock, by chance, or as docs/reference/differences.md says.
+ * Where Vigil may differ from Redis 8.8: by the clock, by chance, or as
+ * docs/reference/differences.md says.
  */
 final class Redis8Rules {
   private static final Set<String> TIMED =

@@ -43,7 +43,10 @@ class EventStreamIT {
   /** The manual's first lines, as options. */
   private static String[] manualOptions() throws IOException {
     String lines =
-        Page.read("docs/clients/events.md#key-events-in-a-stream").blocks("conf").getFirst().lines();
+        Page.read("docs/clients/events.md#key-events-in-a-stream")
+            .blocks("conf")
+            .getFirst()
+            .lines();
     return lines.strip().replaceAll("(?m)^", "--").split("\\s");
   }
 

@@ -32,7 +32,8 @@ class NearCacheIT {
 
   @Test
   void hitsAreFreshAndShowInTheMetricsAndTheConsole() throws IOException {
-    String line = Page.read("docs/clients/near-cache.md#turn-it-on").blocks("conf").getFirst().lines();
+    String line =
+        Page.read("docs/clients/near-cache.md#turn-it-on").blocks("conf").getFirst().lines();
     int port = Ports.block(1);
     try (GroupProcesses group = new GroupProcesses(folder)) {
       group.with(("--" + line.strip()).split(" ")).start();

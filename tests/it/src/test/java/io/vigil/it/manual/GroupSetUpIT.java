@@ -44,7 +44,10 @@ class GroupSetUpIT extends OperatorTasks {
   @Test
   void threeLinesMakeAGroup() throws IOException {
     terminal.run("machine db1 db2 db3; truncate -s 0 db?/etc/vigil/vigil.conf");
-    terminal.steps("docs/start/try-it.md#start-a-group-by-hand").configure("db1 db2 db3").run("start db1 db2 db3");
+    terminal
+        .steps("docs/start/try-it.md#start-a-group-by-hand")
+        .configure("db1 db2 db3")
+        .run("start db1 db2 db3");
     terminal.run(
         """
         vigil status -h db1 --wait
@@ -61,7 +64,8 @@ class GroupSetUpIT extends OperatorTasks {
   @Test
   void behindNat() throws IOException {
     Files.writeString(
-        folder.resolve("vigil.conf"), terminal.steps("docs/operate/nodes.md#nat-and-mapped-ports").text());
+        folder.resolve("vigil.conf"),
+        terminal.steps("docs/operate/nodes.md#nat-and-mapped-ports").text());
     terminal.run("machine db1 db2 db3\n" + NAT);
     terminal.run(
         """

@@ -49,7 +49,11 @@ class GroupTasksIT extends OperatorTasks {
   private void repairSickNode() throws IOException {
     terminal.run("drop db3 'ip saddr { db1, db2 } meta length > 1200'");
     terminal.await("redis-cli -h db1 info | grep db3:6379,state=loses-packets");
-    terminal.steps("docs/operate/troubleshooting.md#repair-a-sick-node").next(2).run("heal db3").rest();
+    terminal
+        .steps("docs/operate/troubleshooting.md#repair-a-sick-node")
+        .next(2)
+        .run("heal db3")
+        .rest();
   }
 
   private void loseMajority() throws IOException {
@@ -78,7 +82,11 @@ class GroupTasksIT extends OperatorTasks {
     fill("db1");
     terminal.steps("docs/operate/nodes.md#grow-to-five-nodes").configure("db4 db5").rest();
     terminal.follow("docs/operate/nodes.md#remove-nodes");
-    terminal.steps("docs/operate/nodes.md#replace-a-node").run("destroy db4").configure("db4").rest();
+    terminal
+        .steps("docs/operate/nodes.md#replace-a-node")
+        .run("destroy db4")
+        .configure("db4")
+        .rest();
 
     terminal.run("cp -a db2/var/lib/vigil stage1/var/lib");
     terminal

@@ -73,7 +73,11 @@ abstract class OperatorTasks {
   void flushAndUndo(String event) throws IOException {
     terminal.run("redis-cli -e -h db2 flushall");
     terminal.run("redis-cli -e -h db2 set a 1; redis-cli -e -h db2 set b 2");
-    terminal.steps("docs/operate/restore.md#undo-a-mistake").with("FLUSHALL", event).typing("yes").rest();
+    terminal
+        .steps("docs/operate/restore.md#undo-a-mistake")
+        .with("FLUSHALL", event)
+        .typing("yes")
+        .rest();
   }
 
   void flushAndRestoreFile() throws IOException {
@@ -81,7 +85,8 @@ abstract class OperatorTasks {
   }
 
   void flushAndRestoreFile(boolean losesDirectory) throws IOException {
-    Terminal.Steps steps = terminal.steps("docs/operate/restore.md#restore-a-file-at-startup").next();
+    Terminal.Steps steps =
+        terminal.steps("docs/operate/restore.md#restore-a-file-at-startup").next();
     steps.run("redis-cli -e -h db1 flushall").next();
     if (losesDirectory) {
       steps.run("rm -r db1/var/lib/vigil/*");

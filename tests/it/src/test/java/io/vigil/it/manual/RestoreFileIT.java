@@ -103,7 +103,8 @@ class RestoreFileIT extends OperatorTasks {
 
   /** Takes the two blocks that the page offers for these modes. The key is in db1's slots. */
   private void copyThenOverwrite() throws IOException {
-    List<Page.Block> blocks = Page.read("docs/operate/restore.md#restore-a-file-at-startup").blocks();
+    List<Page.Block> blocks =
+        Page.read("docs/operate/restore.md#restore-a-file-at-startup").blocks();
     terminal.run("redis-cli -e -h db1 set b copied");
     terminal.run(blocks.getFirst().lines());
     terminal.run("cp copy.rdb db1/var/lib/vigil; redis-cli -e -h db1 set b wrong");

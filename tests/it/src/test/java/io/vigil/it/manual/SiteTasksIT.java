@@ -40,7 +40,11 @@ class SiteTasksIT extends OperatorTasks {
     terminal.run(CUT);
     terminal.follow("docs/operate/sites.md#check-that-a-switch-would-work");
     terminal.run("redis-cli -e -h e1 SET order:1042 paid; crash e3 e2 e1");
-    terminal.steps("docs/operate/sites.md#after-a-disaster").next(3).run(HEAL + "; start e1 e2 e3").rest();
+    terminal
+        .steps("docs/operate/sites.md#after-a-disaster")
+        .next(3)
+        .run(HEAL + "; start e1 e2 e3")
+        .rest();
     assertThat(terminal.run("redis-cli -h w1 exists order:1042")).isEqualTo("0");
     terminal.steps("docs/operate/recovery.md#choose-the-file").with("db1", "e1").rest();
     terminal

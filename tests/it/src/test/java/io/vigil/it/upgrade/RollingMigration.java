@@ -17,8 +17,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The procedures of docs/start/migrate.md: to Vigil and back, node by node, under writes. Each subclass
- * is one job. Of the releases, it takes the first with its feature and the latest.
+ * The procedures of docs/start/migrate.md: to Vigil and back, node by node, under writes. Each
+ * subclass is one job. Of the releases, it takes the first with its feature and the latest.
  */
 abstract class RollingMigration {
   static final String SERVER = "repl-diskless-sync-delay 0\n";
