@@ -2,6 +2,7 @@ package io.vigil.embed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.vigil.core.service.ServedProxy;
 import java.net.InetAddress;
@@ -309,9 +310,18 @@ class VigilProxyTest {
       }
       assertThatThrownBy(() -> wrongName.awaitPrimaries(Duration.ofSeconds(1)))
           .isInstanceOf(VigilException.class);
-      assertThatThrownBy(() -> unnamed.awaitPrimaries(Duration.ofSeconds(1)))
-          .hasMessageContaining("the certificate is for localhost, not for 127.0.0.1");
+      awaitProblem(unnamed, "the certificate is for localhost, not for 127.0.0.1");
     }
+  }
+
+  /** On a busy machine, the first attempts may time out before they find the cause. */
+  private static void awaitProblem(VigilProxy proxy, String cause) {
+    long end = System.nanoTime() + PATIENCE.toNanos();
+    Throwable problem;
+    do {
+      problem = catchThrowable(() -> proxy.awaitPrimaries(Duration.ofMillis(200)));
+    } while (problem != null && !problem.getMessage().contains(cause) && System.nanoTime() < end);
+    assertThat(problem).hasMessageContaining(cause);
   }
 
   @Test

@@ -115,7 +115,7 @@ class ManualTest {
   /** Logs, the doctor, the console, alerts, the chart, packages, comments and tests name pages. */
   @Test
   void everyLinkOutsideTheManualWorks() throws IOException {
-    List<Path> sources = testSources();
+    List<Path> sources = inModules("src/test/java");
     for (String folder : List.of("bin", "deploy", "packaging", "tests/conformance")) {
       sources.addAll(files(CLONE.resolve(folder)));
     }

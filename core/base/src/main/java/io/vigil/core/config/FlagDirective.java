@@ -27,11 +27,6 @@ public final class FlagDirective extends Directive {
     return this;
   }
 
-  FlagDirective countingAssignment() {
-    add(Rule.ASSIGNMENT_COUNTS);
-    return this;
-  }
-
   public boolean get() {
     return value;
   }

@@ -74,11 +74,6 @@ public final class NumberDirective extends Directive {
     }
   }
 
-  NumberDirective countingAssignment() {
-    add(Rule.ASSIGNMENT_COUNTS);
-    return this;
-  }
-
   /** Leaves the value to the node, which {@link #adjust}s it, until one is configured. */
   void automate() {
     automatic = !isAssigned();

@@ -1,5 +1,6 @@
 package io.vigil.core.config;
 
+import static io.vigil.core.config.Directive.Rule.ASSIGNMENT_COUNTS;
 import static io.vigil.core.config.Directive.Rule.DENY_LOADING;
 import static io.vigil.core.config.Directive.Rule.GROUP_WIDE;
 import static io.vigil.core.config.Directive.Rule.HIDDEN;
@@ -84,7 +85,9 @@ public final class Settings {
   public final FlagDirective replicaLazyFlush =
       alias(flag("replica-lazy-flush", false), "slave-lazy-flush");
   public final FlagDirective replicaServeStaleData =
-      alias(flag("replica-serve-stale-data", true).countingAssignment(), "slave-serve-stale-data");
+      alias(
+          with(flag("replica-serve-stale-data", true), ASSIGNMENT_COUNTS),
+          "slave-serve-stale-data");
   public final FlagDirective replicaReadOnly =
       alias(flag("replica-read-only", true), "slave-read-only");
   public final FlagDirective replicaIgnoreMaxmemory =
@@ -592,7 +595,7 @@ public final class Settings {
 
   /** Milliseconds for which commands wait for a primary; if unset, longer in a silent network. */
   public final NumberDirective vigilGroupClientTimeoutMs =
-      number("vigil-group-client-timeout", 100, 3_600_000, 5000).countingAssignment();
+      with(number("vigil-group-client-timeout", 100, 3_600_000, 5000), ASSIGNMENT_COUNTS);
 
   /** Without a primary, a command that has not run gets MASTERDOWN, not a closed connection. */
   public final FlagDirective vigilGroupOutageErrors = flag("vigil-group-outage-errors", false);

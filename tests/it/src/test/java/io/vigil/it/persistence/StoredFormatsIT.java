@@ -169,11 +169,16 @@ class StoredFormatsIT {
     return Tool.run(folder, command.toArray()).expect(0);
   }
 
-  /** One node is behind, and can only catch up without a full sync from the backlog files. */
+  /**
+   * The last node is behind, and only the backlog files let it catch up without a full sync.
+   * Another node may need one, if a second election replaces it as the primary.
+   */
   @Test
   void selfManagedGroup() throws IOException {
     startGroup("format-3/group");
-    assertThat(groupField("sync_full")).as(outputs(processes)).containsOnly("0");
+    assertThat(processes.getLast().output())
+        .as(outputs(processes))
+        .contains("Successful partial resynchronization");
     assertEveryNodeServes();
   }
 
