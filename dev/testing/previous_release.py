@@ -92,7 +92,8 @@ def run(clone: Path, release: Path, name: str, methods: list[str]) -> str:
     [source] = sources.rglob(f"{name}.java")
     jars = sorted((release / (release / "target/built").read_text().splitlines()[0]).glob("*.jar"))
     if "import io.vigil.embed." in source.read_text(encoding="utf-8"):
-        jars = []  # Embedded nodes must be this build's, whose modules are among the libraries.
+        # Embedded nodes must be this build's, whose modules are among the libraries. They use no part of the backup tool.
+        jars = [jar for jar in jars if jar.name == "backup.jar"]
     libraries = Path("tests/it/target/test.classpath").read_text().strip()
     launcher = Path("target/junit-platform-console-standalone.jar").absolute()
     class_path = ":".join(map(str, [clone / "classes", *jars, libraries, launcher]))

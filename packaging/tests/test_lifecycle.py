@@ -253,8 +253,8 @@ class SilentNodesTest(LifecycleTest):
         self.deploy(GROUP, "--reuse-values")
         self.helm("rollback", "vigil", "1")
         self.deploy(f"{GROUP},group.shards=2")
-        self.await_size_guard()
-        self.helm("rollback", "vigil", "1", status=1)
+        # The previous chart's hook cannot drain the shard either.
+        self.helm("rollback", "vigil", "1", "--timeout=15s", status=1)
         self.assertEqual(self.sizes(), {"server": 3, "shard-1": 3})
 
     def test_an_atomic_upgrade_that_removes_nothing_rolls_back(self) -> None:
