@@ -93,14 +93,15 @@ def run(clone: Path, release: Path, name: str, methods: list[str]) -> str:
     jars = sorted((release / (release / "target/built").read_text().splitlines()[0]).glob("*.jar"))
     libraries = Path("tests/it/target/test.classpath").read_text().strip()
     launcher = Path("target/junit-platform-console-standalone.jar").absolute()
-    class_path = ":".join(map(str, [clone / "classes", *jars, libraries, launcher]))
+    linked = [clone / "classes", *jars, libraries, launcher]
+    class_path = ":".join(map(str, linked))
     flags = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"]
     javac = [str(jdk / "javac"), *(f"-J{flag}" for flag in flags), "-proc:none", "-nowarn", "-cp", class_path]
     subprocess.run([*javac, "-sourcepath", str(sources), "-d", str(clone / "classes"), str(source)], check=True)
 
     if "import io.vigil.embed." in source.read_text(encoding="utf-8"):
         # Embedded nodes must be this build's, whose modules are among the libraries.
-        class_path = ":".join(map(str, [clone / "classes", libraries, launcher]))
+        class_path = ":".join(str(entry) for entry in linked if entry not in jars)
     qualified = ".".join(source.relative_to(sources).with_suffix("").parts)
     java = [str(jdk / "java"), "-ea", "-Xmx2g", *flags, "--enable-native-access=ALL-UNNAMED", "-cp", class_path]
     junit = ["org.junit.platform.console.ConsoleLauncher", "execute", "--disable-banner", "--details=none", f"--reports-dir={clone}"]
