@@ -1,4 +1,4 @@
-# Run ./vigil dist first, then: docker build -t vigil:0.10.0 .
+# Run ./vigil dist first, then: docker build -t vigil:0.11.0 .
 ARG BASE=docker.io/library/debian:bookworm-slim
 FROM ${BASE}
 

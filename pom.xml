@@ -3,7 +3,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.vigil</groupId>
   <artifactId>vigil</artifactId>
-  <version>0.10.0</version>
+  <version>0.11.0</version>
   <packaging>pom</packaging>
   <name>Vigil</name>
   <description>A Redis-compatible, highly available in-memory data store</description>

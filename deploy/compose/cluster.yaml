@@ -3,7 +3,7 @@
 name: vigil-cluster
 
 x-node: &node
-  image: &image ${VIGIL_IMAGE:-vigil:0.10.0}
+  image: &image ${VIGIL_IMAGE:-vigil:0.11.0}
   pull_policy: never
   network_mode: service:network
   restart: unless-stopped

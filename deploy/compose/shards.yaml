@@ -4,7 +4,7 @@
 name: vigil-shards
 
 x-node: &node
-  image: &image ${VIGIL_IMAGE:-vigil:0.10.0}
+  image: &image ${VIGIL_IMAGE:-vigil:0.11.0}
   pull_policy: never
   network_mode: service:network
   restart: unless-stopped

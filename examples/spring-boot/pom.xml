@@ -23,7 +23,7 @@
     <dependency>
       <groupId>io.vigil</groupId>
       <artifactId>vigil-spring-boot-starter</artifactId>
-      <version>0.10.0</version>
+      <version>0.11.0</version>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>

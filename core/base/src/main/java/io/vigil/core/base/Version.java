@@ -3,7 +3,7 @@ package io.vigil.core.base;
 /** Who we are, and the Redis whose behaviour, formats and texts we answer with. */
 public final class Version {
   /** Our own version: {@code vigil_version} of INFO. */
-  public static final String VIGIL = "0.10.0";
+  public static final String VIGIL = "0.11.0";
 
   /** The release that files and tools name, and that {@link RedisVersion#V7} reports. */
   public static final String REDIS = "7.2.4";
