@@ -22,7 +22,7 @@ from scheduler import minutes
 FAILURE_LINES = 60
 KINDS = [*plan.KINDS, *plan.NAMED_KINDS]
 # With these, a job passes on a part of its tests, or on other programs than a release has.
-NARROWING = ["VIGIL_HEAP", "VIGIL_IT_PROGRAMS", "VIGIL_KEEP_DIST", "VIGIL_RECOVERY_ROWS", "VIGIL_SUITES", "VIGIL_TEST_SERVER"]
+NARROWING = ["VIGIL_FIXTURES", "VIGIL_HEAP", "VIGIL_IT_PROGRAMS", "VIGIL_KEEP_DIST", "VIGIL_RECOVERY_ROWS", "VIGIL_SUITES", "VIGIL_TEST_SERVER"]
 
 Chosen = dict[plan.Plan, list[Job]]  # the jobs to run, by tier
 
@@ -144,13 +144,15 @@ def lock_clone() -> None:
 
 
 def build(options: argparse.Namespace, jobs: list[Job]) -> bool:
-    """The extended tier trains the AOT caches in a job, and the fast tier needs none."""
+    """The AOT caches cut a server's start to a third. The fast tier, or a single job, starts too few to repay their training."""
     if not options.no_build and subprocess.call(["dev/build", "--with-tests"]) != 0:
         return False
     # This fetches the soaks' libraries, which they cannot do in their network namespace.
     if any(job.kind == "soak" for job in jobs) and subprocess.call(["dev/check-consistency", "--help"], stdout=subprocess.DEVNULL) != 0:
         return False
-    return not options.all or subprocess.call(["dev/build"]) == 0
+    with_servers = [job for job in jobs if job.kind in ("clients", "integration", *plan.SUITES) and not job.only_lists]
+    trains = options.all or (options.extended and len(with_servers) > 1)
+    return not trains or subprocess.call(["env", "-u", "VIGIL_HEAP", "dev/build"]) == 0
 
 
 @contextmanager

@@ -36,6 +36,8 @@ MEMORY_DISK = "/dev/shm"
 MEMORY_DISK_BYTES = 2 << 30
 SMALL_HEAP_MIB = 240
 SMALL_HEAP = f"VIGIL_HEAP={SMALL_HEAP_MIB}"
+# A process that lives for a second ends before compiling could repay its cost.
+SHORT_LIVED = "JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=10 -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining"
 
 # Where Linux shares the CPU among sessions, only a session's own nice value has an effect.
 LOW_PRIORITY = ["sh", "-c", '[ ! -w /proc/self/autogroup ] || echo 19 > /proc/self/autogroup; exec nice -n 19 "$@"', "sh"]
@@ -78,9 +80,8 @@ class Plan:
     def jobs(self) -> list[Job]:
         jobs = list(junit_jobs(self))
         if self.tier == "extended":
-            # As heavy jobs, these precede the real servers. The fast tier starts too few of those to repay the training.
-            builds = {"AOT training": "env -u VIGIL_HEAP dev/build", "latest release": "dev/release latest --jars"}
-            jobs += [Job("integration", name, ["sh", "-c", f"{line} && echo {Count(passed=1)}"], COMPUTES) for name, line in builds.items()]
+            # As a heavy job, this precedes the real servers.
+            jobs.append(Job("integration", "latest release", ["sh", "-c", f"dev/release latest --jars && echo {Count(passed=1)}"], COMPUTES))
         else:
             modules = sorted(file.stem for file in Path("dev/testing").glob("test_*.py") if file.stem != "test_recompile")
             jobs.append(Job("unit", "test runner", [*PYTHON_TESTS, *modules]))
@@ -157,7 +158,20 @@ def integration_jobs(plan: Plan, directory: Path, sources: dict[str, str]) -> It
         load = WAITS if own_ports and "alone" not in tags else ALONE
         heap = ["env", SMALL_HEAP] if plan.tier == "all" and "default-heap" not in tags else []
         job = Job(kind, f"it/{name.rpartition('.')[2]}", own_ports + heap, load, str(directory), logs=plan.logs)
-        yield with_junit(plan, job, [f"--select-class={name}"])
+        if job.name == "it/StoredFormatsIT" and plan.isolated and plan.tier == "extended":
+            yield from stored_formats_jobs(plan, job, name)
+        else:
+            yield with_junit(plan, job, [f"--select-class={name}"])
+
+
+def stored_formats_jobs(plan: Plan, whole: Job, class_name: str) -> Iterator[Job]:
+    """The fixtures name fixed ports, so they run side by side only as separate jobs: one for each release, and one for the rest."""
+    command = [*whole.command, "env", SHORT_LIVED]
+    selector, method = f"--select-class={class_name}", ".*#fixtureOfARelease"
+    yield with_junit(plan, replace(whole, command=command), [selector, f"--exclude-methodname={method}"])
+    for release in sorted(Path(whole.folder, "src/test/fixtures").glob("release-*")):
+        part = replace(whole, name=f"{whole.name} {release.name}", command=[*command, f"VIGIL_FIXTURES={release.name}"])
+        yield with_junit(plan, part, [selector, f"--include-methodname={method}"])
 
 
 def with_junit(plan: Plan, job: Job, selectors: list[str]) -> Job:

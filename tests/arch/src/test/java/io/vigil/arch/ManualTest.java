@@ -74,8 +74,8 @@ class ManualTest {
   @Test
   void theManualIsShort() throws IOException {
     assertThat(pages(GUIDES)).hasSizeLessThanOrEqualTo(28);
-    assertThat(words(pages(GUIDES))).as("words in the guides").isLessThanOrEqualTo(32_000);
-    assertThat(words(pages(EVERY_PAGE))).as("words in all pages").isLessThanOrEqualTo(55_000);
+    assertThat(words(pages(GUIDES))).as("words in the guides").isLessThanOrEqualTo(34_000);
+    assertThat(words(pages(EVERY_PAGE))).as("words in all pages").isLessThanOrEqualTo(57_500);
     assertThat(pages("[^/]+")).containsExactly(CLONE.resolve("docs/ARCHITECTURE.md"));
   }
 

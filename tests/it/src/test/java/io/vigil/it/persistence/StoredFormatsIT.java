@@ -51,7 +51,7 @@ class StoredFormatsIT {
     }
   }
 
-  @ParameterizedTest(allowZeroInvocations = true)
+  @ParameterizedTest
   @MethodSource("io.vigil.it.persistence.ReleaseFixtures#stored")
   void fixtureOfARelease(Path fixture) throws IOException {
     ReleaseFixtures.open(fixture, folder);
