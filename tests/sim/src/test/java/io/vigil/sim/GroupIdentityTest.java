@@ -12,11 +12,14 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A self-managed group tells its members from copies and strangers, wherever the members move. */
 @Tag("extended")
 final class GroupIdentityTest {
+  private static final String LOSS = "vigil_group_last_loss_epoch";
+
   private final Scenario scenario = new Scenario(1);
   private final OneLineGroup group = OneLineGroup.start(scenario, 3);
   private final SimMachine a = group.node(0);
@@ -255,6 +258,57 @@ final class GroupIdentityTest {
     b.kill().restore(snapshots.get(1)).start();
     a.start();
     assertThat(group.awaitWhole().primary().call("GET", "key")).isEqualTo("acknowledged");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"replica, always", "primary, always", "replica, everysec"})
+  void writesThatARollbackHasLostAreSavedAndReported(String rolledBack, String level) {
+    SimMachine back = rolledBack.equals("primary") ? a : b;
+    SimMachine keeper = back == a ? b : a;
+    a.require("CONFIG", "SET", "vigil-group-durability", level);
+    scenario.run(2_000);
+    SimDisk snapshot = back.disk().copy();
+    c.kill();
+    a.require("SET", "key", "acknowledged");
+    if (keeper == b) {
+      scenario.run(2_000); // A replica learns of commits from heartbeats.
+    }
+    a.kill();
+    b.kill();
+    back.restore(snapshot).start();
+    c.start();
+    scenario.await("a primary without the write", 20_000, () -> group.primary() != null);
+    group.primary().require("SET", "later", "write");
+    assertThat(group.primary().info(LOSS)).isEqualTo("0");
+
+    keeper.start();
+    SimMachine primary = group.awaitWhole().primary();
+    scenario.run(1_000);
+    assertThat(primary.call("GET", "key")).isEqualTo("before");
+    assertLogged(primary, "Acknowledged writes are lost");
+    assertLogged(keeper, "Discarding writes that may have been acknowledged");
+    assertThat(keeper.call("INFO", "replication")).contains("vigil-tail-");
+    String reported = primary.info(LOSS);
+    assertThat(reported).isNotEqualTo("0");
+
+    primary.kill().start();
+    group.awaitWhole();
+    assertThat(List.of(a, b, c)).allMatch(each -> each.info(LOSS).equals(reported), "one report");
+  }
+
+  @Test
+  void discardingWritesThatNeverCommittedIsNoLoss() {
+    b.kill();
+    c.kill();
+    a.connect().send("SET", "key", "unanswered");
+    scenario.run(50);
+    a.kill();
+    b.start();
+    c.start();
+    scenario.await("a primary", 20_000, () -> group.primary() != null);
+    a.start();
+    assertThat(group.awaitWhole().primary().call("GET", "key")).isEqualTo("before");
+    assertThat(group.primary().info(LOSS)).isEqualTo("0");
   }
 
   // ---- names

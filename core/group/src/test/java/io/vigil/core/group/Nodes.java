@@ -131,7 +131,7 @@ final class Nodes {
         heartbeat.encode(),
         told.encode(),
         words.contains("amnesic") ? new Remembered(VIEW, 0) : null,
-        new Survival(0, LogPosition.START));
+        new Survival(0, LogPosition.START, LogPosition.START));
   }
 
   private static String value(List<String> words, String key, String otherwise) {

@@ -18,8 +18,12 @@ import java.util.zip.CRC32C;
  * claims too much. It is fsynced in the background, which keeps a commit at one fsync. It lies
  * within one sector, whose write is atomic.
  *
+ * <p>A second part has the last commit that the node knows of. Releases before 0.11.0 neither write
+ * nor read it.
+ *
  * <pre>
  *   voter id (40 bytes) | group id (40) | epoch (8) | offset (8) | CRC-32C (4)
+ *   committed epoch (8) | committed offset (8) | CRC-32C of these two (4)
  * </pre>
  */
 final class AcknowledgedMark {
@@ -27,14 +31,19 @@ final class AcknowledgedMark {
   private static final long SYNC_DELAY_MS = 1_000;
   private static final int OWNER_BYTES = 80;
   private static final int SUMMED_BYTES = OWNER_BYTES + 2 * Long.BYTES;
+  private static final int COMMIT_AT = SUMMED_BYTES + Integer.BYTES;
+  private static final int COMMIT_SUM_AT = COMMIT_AT + 2 * Long.BYTES;
 
   private final Env env;
   private final String path;
-  private final ByteBuffer record = ByteBuffer.allocate(SUMMED_BYTES + Integer.BYTES);
+  private final ByteBuffer record = ByteBuffer.allocate(COMMIT_SUM_AT + Integer.BYTES);
   private final CRC32C crc = new CRC32C();
   private DiskFile file;
   private LogPosition recorded = LogPosition.START;
   private boolean syncPending;
+
+  /** The record has changed since its last fsync began. */
+  private boolean changed;
 
   AcknowledgedMark(Env env, String voterFile) {
     this.env = env;
@@ -44,8 +53,8 @@ final class AcknowledgedMark {
   /** The recorded position. A record of another identity says that this one was given up. */
   LogPosition read(String id, String group) throws IOException {
     try (DiskFile stored = env.disk().open(path)) {
-      if (stored.readFully(record.array(), 0, record.capacity()) < record.capacity()
-          || record.getInt(SUMMED_BYTES) != checksum()) {
+      if (stored.readFully(record.array(), 0, COMMIT_AT) < COMMIT_AT
+          || record.getInt(SUMMED_BYTES) != checksum(0, SUMMED_BYTES)) {
         throw new IOException(path + " is damaged");
       }
     }
@@ -55,13 +64,34 @@ final class AcknowledgedMark {
     return new LogPosition(record.getLong(OWNER_BYTES), record.getLong(OWNER_BYTES + Long.BYTES));
   }
 
+  /**
+   * The last known commit; {@link LogPosition#START} unless that voter's record has an intact one.
+   */
+  LogPosition readCommitted(String id, String group) {
+    if (!env.disk().exists(path)) {
+      return LogPosition.START;
+    }
+    try (DiskFile stored = env.disk().open(path)) {
+      boolean intact =
+          stored.readFully(record.array(), 0, record.capacity()) == record.capacity()
+              && Arrays.equals(record.array(), 0, OWNER_BYTES, owner(id, group), 0, OWNER_BYTES)
+              && record.getInt(COMMIT_SUM_AT) == checksum(COMMIT_AT, COMMIT_SUM_AT);
+      return intact
+          ? new LogPosition(record.getLong(COMMIT_AT), record.getLong(COMMIT_AT + Long.BYTES))
+          : LogPosition.START;
+    } catch (IOException e) {
+      env.log().warning("Cannot read " + path + ": " + e.getMessage());
+      return LogPosition.START;
+    }
+  }
+
   private static byte[] owner(String id, String group) {
     return Arrays.copyOf((id + group).getBytes(StandardCharsets.ISO_8859_1), OWNER_BYTES);
   }
 
-  private int checksum() {
+  private int checksum(int from, int to) {
     crc.reset();
-    crc.update(record.array(), 0, SUMMED_BYTES);
+    crc.update(record.array(), from, to - from);
     return (int) crc.getValue();
   }
 
@@ -75,8 +105,10 @@ final class AcknowledgedMark {
   }
 
   /** Replaces the file atomically and durably. For a job, on an instance that it alone has. */
-  void create(String id, String group, LogPosition position) throws IOException {
+  void create(String id, String group, LogPosition position, LogPosition committed)
+      throws IOException {
     record.put(0, owner(id, group));
+    putCommitted(committed);
     file = env.disk().create(path + ".tmp");
     write(position);
     file.sync();
@@ -89,9 +121,25 @@ final class AcknowledgedMark {
 
   /** On failure the file is closed and has to be created again. */
   void advance(LogPosition position) throws IOException {
-    if (!position.isAfter(recorded)) {
-      return;
+    if (position.isAfter(recorded)) {
+      overwrite(position);
     }
+  }
+
+  /** Records a commit; fails like {@link #advance}. */
+  void commit(LogPosition committed) throws IOException {
+    putCommitted(committed);
+    overwrite(recorded);
+  }
+
+  private void putCommitted(LogPosition committed) {
+    record.putLong(COMMIT_AT, committed.epoch());
+    record.putLong(COMMIT_AT + Long.BYTES, committed.offset());
+    record.putInt(COMMIT_SUM_AT, checksum(COMMIT_AT, COMMIT_SUM_AT));
+  }
+
+  private void overwrite(LogPosition position) throws IOException {
+    changed = true;
     try {
       write(position);
     } catch (IOException e) {
@@ -111,7 +159,7 @@ final class AcknowledgedMark {
   private void write(LogPosition position) throws IOException {
     record.putLong(OWNER_BYTES, position.epoch());
     record.putLong(OWNER_BYTES + Long.BYTES, position.offset());
-    record.putInt(SUMMED_BYTES, checksum());
+    record.putInt(SUMMED_BYTES, checksum(0, SUMMED_BYTES));
     file.writeAt(0, record.array(), record.capacity());
     recorded = position;
   }
@@ -119,13 +167,13 @@ final class AcknowledgedMark {
   /** One at a time, so that none queue up on a slow disk. */
   private void sync() {
     DiskFile open = file;
-    LogPosition covered = recorded;
+    changed = false;
     if (open != null) {
       inLane(
           open::sync,
           () -> {
             syncPending = false;
-            if (recorded.isAfter(covered)) {
+            if (changed) {
               syncSoon();
             }
           });

@@ -489,7 +489,16 @@ public final class Consensus {
         "",
         "",
         voter.isAmnesic() ? voter.remembered() : null,
-        new Survival(view.loss().epoch(), sharedState.position()));
+        new Survival(lossEpoch(), sharedState.position(), voter.committed()));
+  }
+
+  /**
+   * A replica must learn of a loss before it discards data, which may be before the view has it.
+   */
+  private long lossEpoch() {
+    return state instanceof Leader leader && leader.leadership.hasUnrecordedLoss()
+        ? view.epoch()
+        : view.loss().epoch();
   }
 
   long lentUntilMs() {
@@ -655,6 +664,22 @@ public final class Consensus {
     if (state instanceof Leader && Tenure.meeting(view, voter.promised(), peer) != Tenure.KEPT) {
       stepDown("another node is in epoch " + peer.promised());
       refresh();
+    }
+  }
+
+  /**
+   * A primary compares the commits that a peer knows of with its own log. A replica adopts only
+   * those of its own epoch, so that it keeps its evidence until a later primary has seen it.
+   */
+  void heardOfCommits(Status peer) {
+    LogPosition committed = peer.survival().committed();
+    if (!view.isActive() || !view.group().equals(peer.group())) {
+      return;
+    }
+    if (state instanceof Leader leader) {
+      leader.leadership.compareWith(committed);
+    } else if (committed.epoch() == view.epoch()) {
+      voter.noteCommitted(committed);
     }
   }
 

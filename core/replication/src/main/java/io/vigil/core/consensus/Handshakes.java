@@ -83,6 +83,7 @@ public final class Handshakes {
       refused.remove(link.address());
       Leadership leadership = node.leadership();
       if (leadership != null) {
+        node.heardOfCommits(replica);
         String site = node.manager.siteOf(replica);
         verdict = leadership.attach(new AttachedReplica(replica, link, node.nowMs(), site));
       }

@@ -66,6 +66,8 @@ final class Leader implements State {
     View view = node.view();
     if (!view.isFormed()) {
       leadership.changeVoters(view.withVoters(view.voters()));
+    } else if (leadership.hasUnrecordedLoss()) {
+      leadership.recordLoss();
     } else if (serving && endsStrongMode() && node.manager.mayDissolve()) {
       node.dissolve();
     } else if (leadership.isEstablished()) {

@@ -47,6 +47,12 @@ public final class Leadership {
   private long committed;
   private long flushedOffset;
 
+  /** The end of a write whose commit is yet to be noted. */
+  private long unnotedWrite;
+
+  /** See {@link LostCommits}. */
+  private boolean lacksCommits;
+
   /** The part of {@link #committed} that no near cache contradicts, and the limit that they set. */
   private long visible;
 
@@ -82,6 +88,7 @@ public final class Leadership {
     this.inheritedOffset = log.offset();
     append(marker);
     markerOffset = viewOffset;
+    compareWith(node.voter.committed());
   }
 
   public long epoch() {
@@ -96,6 +103,34 @@ public final class Leadership {
   /** What that epoch's primary wrote after this offset is lost. */
   public long inheritedOffset() {
     return inheritedOffset;
+  }
+
+  /**
+   * Notices if this node was elected without the writes that have committed up to {@code known}.
+   */
+  void compareWith(LogPosition known) {
+    LogPosition start = new LogPosition(inherited.epoch(), inheritedOffset);
+    if (!lacksCommits && new LostCommits(node.view(), start).areShownBy(known)) {
+      lacksCommits = true;
+      node.env
+          .log()
+          .warning(
+              "Acknowledged writes are lost: offset %d of epoch %d had committed, but this primary"
+                  + " was elected with offset %d of epoch %d. A voter's disk has lost data, or was"
+                  + " rolled back. The node that has the writes saves them in a vigil-tail file.",
+              known.offset(), known.epoch(), start.offset(), start.epoch());
+      node.stepSoon();
+    }
+  }
+
+  boolean hasUnrecordedLoss() {
+    return lacksCommits && node.view().loss().epoch() != epoch;
+  }
+
+  void recordLoss() {
+    View view = node.view();
+    append(view.withVoters(view.voters()).withLoss(node.lossIn(epoch)));
+    node.stepSoon();
   }
 
   // ---- what output waits for
@@ -267,8 +302,24 @@ public final class Leadership {
       }
     }
     witness.step(viewOffset);
+    noteCommittedWrite();
     if (committed < flushedOffset && waitingSinceMs == NOT_WAITING) {
       waitingSinceMs = node.nowMs();
+    }
+  }
+
+  /**
+   * Notes a commit before its replies leave. Only the end of a write counts, because the voters do
+   * not store what follows it. Under load the last write is never committed, so one is singled out.
+   */
+  private void noteCommittedWrite() {
+    long last = log.lastWriteOffset();
+    long reached = last <= committed ? last : unnotedWrite;
+    if (reached <= committed) {
+      unnotedWrite = last;
+      if (reached > markerOffset) {
+        node.voter.noteCommitted(new LogPosition(epoch, reached));
+      }
     }
   }
 

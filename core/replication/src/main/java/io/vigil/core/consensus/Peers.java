@@ -273,6 +273,7 @@ final class Peers {
       quickRedials = QUICK_REDIALS;
       if (accepted) {
         node.forced.heard(status);
+        node.heardOfCommits(status);
       }
       node.rivals.replied(status, accepted);
     }

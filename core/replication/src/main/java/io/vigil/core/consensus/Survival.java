@@ -7,16 +7,24 @@ import io.vigil.core.propagation.Position;
  *
  * @param lossEpoch see {@link View#loss}
  * @param sharedState see {@link LatestSharedState#position}
+ * @param committed the end of the last write that it knows to have committed; see {@link
+ *     LostCommits}
  */
-public record Survival(long lossEpoch, LogPosition sharedState) {
-  static final Survival NONE = new Survival(0, LogPosition.START);
+public record Survival(long lossEpoch, LogPosition sharedState, LogPosition committed) {
+  static final Survival NONE = new Survival(0, LogPosition.START, LogPosition.START);
 
   /** Fields that a later version appends are ignored. */
   static Survival parse(String text) {
     String[] fields = text.split(";", -1);
     return fields.length < 3
         ? NONE
-        : new Survival(number(fields[0]), new LogPosition(number(fields[1]), number(fields[2])));
+        : new Survival(number(fields[0]), position(fields, 1), position(fields, 3));
+  }
+
+  private static LogPosition position(String[] fields, int first) {
+    return fields.length < first + 2
+        ? LogPosition.START
+        : new LogPosition(number(fields[first]), number(fields[first + 1]));
   }
 
   private static long number(String field) {
@@ -24,6 +32,10 @@ public record Survival(long lossEpoch, LogPosition sharedState) {
   }
 
   String encode() {
-    return lossEpoch + ";" + sharedState.epoch() + ";" + sharedState.offset();
+    String end =
+        committed.equals(LogPosition.START)
+            ? ""
+            : ";" + committed.epoch() + ";" + committed.offset();
+    return lossEpoch + ";" + sharedState.epoch() + ";" + sharedState.offset() + end;
   }
 }

@@ -73,6 +73,9 @@ final class VoterState {
   /** The part of that which this run has acknowledged, and which is therefore on disk. */
   private LogPosition acknowledged = LogPosition.START;
 
+  /** See {@link Survival#committed}. The mark keeps it through a restart. */
+  private LogPosition committed = LogPosition.START;
+
   private Remembered remembered = Remembered.NOTHING;
   private boolean amnesic;
 
@@ -159,6 +162,24 @@ final class VoterState {
 
   LogPosition acknowledged() {
     return acknowledged;
+  }
+
+  LogPosition committed() {
+    return committed;
+  }
+
+  void noteCommitted(LogPosition position) {
+    if (!position.isAfter(committed)) {
+      return;
+    }
+    committed = position;
+    try {
+      if (mark.isOpen() && isSaved()) {
+        mark.commit(position);
+      }
+    } catch (IOException e) {
+      failed(e);
+    }
   }
 
   /** Takes a peer's word for what an earlier run has acknowledged; false if that is no news. */
@@ -259,6 +280,9 @@ final class VoterState {
       savedMode = Mode.VOLATILE;
       group = group.isEmpty() ? savedGroup : group;
       return;
+    }
+    if (!restored && (group.isEmpty() || group.equals(savedGroup))) {
+      committed = mark.readCommitted(savedId, savedGroup);
     }
     var file = new VoterFile(savedMode, savedGroup, savedFloor, awaitedFirstSync);
     VoterFile.Proof proof = file.proof(group, loaded, restored, storage.isAppendOnly());
@@ -373,6 +397,7 @@ final class VoterState {
   void enter(String next) {
     if (!group.equals(next)) {
       group = next;
+      committed = LogPosition.START;
       forgetLog();
     }
   }
@@ -675,12 +700,13 @@ final class VoterState {
       mark.close();
     }
     AcknowledgedMark next = createsMark ? new AcknowledgedMark(env, path) : mark;
+    LogPosition known = content.group.equals(group) ? committed : LogPosition.START;
     String file = path;
     long startedMs = env.clock().monotonicMs();
     FileJob job =
         () -> {
           if (createsMark) {
-            next.create(content.id, content.group, content.marked);
+            next.create(content.id, content.group, content.marked, known);
           }
           env.disk()
               .replace(file, file + ".tmp", content.line.getBytes(StandardCharsets.ISO_8859_1));

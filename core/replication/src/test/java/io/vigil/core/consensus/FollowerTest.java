@@ -184,7 +184,7 @@ class FollowerTest {
   void aLossThatTheDataAlreadyIncludeIsNoNewOne() {
     View view = VIEW.withLoss(new View.Loss(1, 0));
     assertThat(Discards.reasonFor(view, c.status())).isEqualTo(Discards.Reason.INCLUDED);
-    c.survival = new Survival(1, START);
+    c.survival = new Survival(1, START, START);
     assertThat(Discards.reasonFor(view, c.status())).isEqualTo(Discards.Reason.INCLUDED);
   }
 

@@ -54,7 +54,7 @@ class LatestSharedStateTest implements RecoverableState {
   }
 
   private void peerHasSaved(String text) {
-    b.survival = new Survival(0, new LogPosition(1, 150));
+    b.survival = new Survival(0, new LogPosition(1, 150), LogPosition.START);
     b.sharedState = "*3\r\n:1\r\n:150\r\n+" + text + "\r\n";
   }
 

@@ -54,7 +54,7 @@ final class Nodes {
         case "voted" -> promised++;
         case "overruled" -> promised = FORCED_EPOCH;
         case "forced" -> position = new LogPosition(FORCED_EPOCH, offset);
-        case "recovered" -> survival = new Survival(EPOCH, LogPosition.START);
+        case "recovered" -> survival = new Survival(EPOCH, LogPosition.START, LogPosition.START);
         case "strong" -> flags += Status.STRONG;
         case "won" -> flags += Status.NEW;
         case "requests" -> flags += Status.REQUESTING;

@@ -372,7 +372,7 @@ class PeersTest {
     assertThat(stepsAtOnce(t -> t.b.with(SETTLED))).isTrue();
     assertThat(stepsAtOnce(t -> t.b.at(1, 110))).isTrue();
     assertThat(stepsAtOnce(t -> t.b.leaseMs = 1)).isTrue();
-    assertThat(stepsAtOnce(t -> t.b.survival = new Survival(1, START))).isTrue();
+    assertThat(stepsAtOnce(t -> t.b.survival = new Survival(1, START, START))).isTrue();
     assertThat(stepsAtOnce(t -> t.log.linked = false)).isTrue();
     assertThat(stepsAtOnce(t -> t.manager.flags += Status.SERVING)).isTrue();
   }

@@ -44,7 +44,7 @@ class StatusTest {
   })
   void optionalFieldsAreSentOnlyAsFarAsNeeded(String note, boolean amnesic, long loss, int fields) {
     PlayedPeer peer = amnesic ? member().fresh().amnesic() : member();
-    peer.survival = new Survival(loss, new LogPosition(2 * loss, 3 * loss));
+    peer.survival = new Survival(loss, new LogPosition(2 * loss, 3 * loss), LogPosition.START);
     Status status = peer.status().withNote(note, note.repeat(2));
     assertThat(Status.parse(status.encode())).isEqualTo(status);
     assertThat(status.encode().split(",", -1)).hasSize(fields);

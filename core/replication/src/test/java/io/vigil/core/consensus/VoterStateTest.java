@@ -202,7 +202,7 @@ class VoterStateTest {
     join(level);
     byte[] flipped = disk.bytes(MARK);
     flipped[flipped.length - 5] = 0; // The offset's lowest byte.
-    new AcknowledgedMark(world.env(disk), VOTER_FILE).create(id("b"), GROUP, START);
+    new AcknowledgedMark(world.env(disk), VOTER_FILE).create(id("b"), GROUP, START, START);
     for (byte[] mark : List.of(disk.bytes(MARK), flipped, new byte[0])) {
       disk.put(MARK, mark);
       VoterState next = restartedAt(100);
@@ -563,7 +563,7 @@ class VoterStateTest {
       throws IOException {
     join(EVERYSEC);
     new AcknowledgedMark(world.env(disk), VOTER_FILE)
-        .create(id("a"), GROUP, new LogPosition(epoch, marked));
+        .create(id("a"), GROUP, new LogPosition(epoch, marked), START);
     VoterState next = restartedEmpty();
     next.rememberMark();
     assertThat(next.remembered().offset()).isEqualTo(expected);

@@ -47,7 +47,7 @@ class GroupMemberTest {
                 "",
                 "",
                 null,
-                new Survival(0, LogPosition.START));
+                new Survival(0, LogPosition.START, LogPosition.START));
     assertThat(Kinship.of(theirs, voter, VIEW, facts.contains("leads"), facts.contains("restored")))
         .isEqualTo(expected);
   }
