@@ -38,4 +38,13 @@ class BackupTasksIT extends OperatorTasks {
 
     flushAndRestoreFile();
   }
+
+  @Test
+  void aFlushIsUndoneWithoutABackup() throws IOException {
+    install("db1 db2 db3");
+    startGroup();
+    fill("db1");
+    flushAndDrop(terminal.steps("docs/operate/restore.md#in-a-group-or-with-replicas"));
+    terminal.await("redis-cli -h db3 get cart:17 | grep books");
+  }
 }

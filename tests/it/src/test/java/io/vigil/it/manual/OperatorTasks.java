@@ -80,6 +80,15 @@ abstract class OperatorTasks {
         .rest();
   }
 
+  /** Follows a section on undoing a flush from the AOF of db1, with the id that the flush has. */
+  void flushAndDrop(Terminal.Steps steps) throws IOException {
+    terminal.run("redis-cli -e -h db1 flushall");
+    terminal.run("redis-cli -e -h db1 set a 1; redis-cli -e -h db1 set b 2");
+    String listed =
+        terminal.run("vigil-check-aof --list-flushes db1/var/lib/vigil/appendonlydir/*.manifest");
+    steps.with("appendonly.aof.1.incr.aof:32790", listed.split(" ", 2)[0]).rest();
+  }
+
   void flushAndRestoreFile() throws IOException {
     flushAndRestoreFile(false);
   }

@@ -24,6 +24,23 @@ class RestoreFileIT extends OperatorTasks {
   }
 
   @Test
+  void oneServerUndoesAFlush() throws IOException {
+    installServers("db1", "");
+    terminal.run("start db1");
+    terminal.await("redis-cli -e -h db1 ping");
+    fill("db1");
+    flushAndDrop(terminal.steps("docs/operate/restore.md#on-a-single-server"));
+
+    terminal.run(
+        """
+        redis-cli -e -h db1 del cart:17; ssh db1 systemctl stop vigil-server
+        sed -zi 's/\\*2\\r\\n$3\\r\\ndel\\r\\n$7\\r\\ncart:17\\r\\n//' db1/var/lib/vigil/appendonlydir/*.incr.aof
+        echo y | ssh db1 vigil-check-aof --accept-edit $manifest; start db1
+        """);
+    terminal.await("redis-cli -h db1 get cart:17 | grep books");
+  }
+
+  @Test
   void sentinelsFailOverDuringTheRestart() throws IOException {
     installServers("db1 db2", "");
     startUnderSentinels("db2");

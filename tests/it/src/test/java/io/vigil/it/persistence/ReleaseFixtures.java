@@ -40,7 +40,10 @@ final class ReleaseFixtures {
   /** The fixtures of all releases, or of the directory that VIGIL_FIXTURES names. */
   static List<Path> stored() throws IOException {
     Path chosen = ROOT.resolve(System.getenv().getOrDefault("VIGIL_FIXTURES", ""));
-    return files(chosen).stream().filter(file -> file.endsWith(STEPS)).map(Path::getParent).toList();
+    return files(chosen).stream()
+        .filter(file -> file.endsWith(STEPS))
+        .map(Path::getParent)
+        .toList();
   }
 
   /** Also opens a copy, so that no release stores a fixture that it cannot open itself. */

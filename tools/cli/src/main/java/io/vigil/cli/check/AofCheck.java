@@ -43,7 +43,9 @@ import java.util.regex.Pattern;
  */
 final class AofCheck {
   private static final int LEAST_DATA_FILE_BYTES = 8;
-  private static final String TIMESTAMP = "#TS:";
+  static final String TIMESTAMP = "#TS:";
+  private static final String EDIT_ADVICE =
+      "If you have edited the file yourself, use --accept-edit instead.";
   private static final Pattern INCREMENT = Pattern.compile("(.*)\\.\\d+\\.incr\\.aof");
 
   private final PrintStream out;
@@ -106,8 +108,12 @@ final class AofCheck {
     tell("AOF " + name, name, file(name, path, true, isDataFile(path)));
   }
 
-  private static AofFiles filesOf(String manifestPath) {
-    return AofFiles.of(new SystemDisk(new SystemHost(System::exit)), manifestPath);
+  static Disk disk() {
+    return new SystemDisk(new SystemHost(System::exit));
+  }
+
+  static AofFiles filesOf(String manifestPath) {
+    return AofFiles.of(disk(), manifestPath);
   }
 
   /** Makes the checks that a server makes before it reads the files. */
@@ -129,22 +135,22 @@ final class AofCheck {
     }
     if (mismatch != null) {
       out.println("The end of the AOF is lost: " + mismatch.problem());
-      confirm();
+      out.println(EDIT_ADVICE);
+      confirm(out, in);
       files.forgetEnd();
       lostEnd = true;
     }
     record = files.readRecord().about(manifest);
   }
 
-  private void confirm() throws IOException {
-    if (lostEnd) {
-      return;
-    }
+  /** Ends by {@link CliExit} unless the user agrees. */
+  static void confirm(PrintStream out, InputStream in) throws IOException {
     out.print("Continue? [y/N]: ");
     out.flush();
     int answer = in.read();
     if (answer != 'y' && answer != 'Y') {
-      throw end("Aborting...");
+      out.println("Aborting...");
+      throw new CliExit(1, null);
     }
   }
 
@@ -158,7 +164,7 @@ final class AofCheck {
     }
   }
 
-  private static boolean isDataFile(Path path) throws IOException {
+  static boolean isDataFile(Path path) throws IOException {
     try (InputStream file = Files.newInputStream(path)) {
       byte[] head = file.readNBytes(LEAST_DATA_FILE_BYTES);
       return head.length == LEAST_DATA_FILE_BYTES
@@ -168,7 +174,7 @@ final class AofCheck {
 
   private void manifest(Path path) throws IOException {
     out.println("Start checking Multi Part AOF");
-    Manifest manifest = parse(path);
+    Manifest manifest = parse(path, out);
     requireWhole(path, manifest);
     List<Segment> segments = manifest.toLoad();
     boolean incrementsBegun = false;
@@ -218,7 +224,7 @@ final class AofCheck {
     }
   }
 
-  private Manifest parse(Path path) throws IOException {
+  static Manifest parse(Path path, PrintStream out) throws IOException {
     try {
       return Manifest.parse(Files.readString(path, StandardCharsets.ISO_8859_1));
     } catch (ManifestException e) {
@@ -352,10 +358,21 @@ final class AofCheck {
               + " and delete the corresponding records in manifest file manually. Then re-run"
               + " redis-check-aof.");
     }
-    cut(path, offset);
+    cut(path, offset, files == null ? null : KeptFiles.rdbFile(files));
   }
 
-  private void cut(Path path, long size) throws IOException {
+  /** Truncates a file, and sets aside an RDB file that a start would prefer, unless it is null. */
+  private void cut(Path path, long size, Path rdb) throws IOException {
+    KeptFiles kept =
+        new KeptFiles(
+            files == null ? path.toAbsolutePath().getParent() : KeptFiles.dataDirectory(files),
+            nowMs);
+    kept.copyTail(path, size);
+    out.println("The bytes that are cut off are kept in " + kept.directory());
+    if (rdb != null) {
+      kept.move(rdb);
+      out.println(rdb + " is now there too, so that the next start loads the AOF");
+    }
     if (files != null) {
       files.forgetEnd();
     }
@@ -409,9 +426,19 @@ final class AofCheck {
             + " bytes, to "
             + whole
             + " bytes");
-    confirm();
-    cut(path, whole);
+    long discarded = scanned.fault() == AofScan.Fault.DAMAGE ? commandsFrom(path, whole) : 0;
+    if (discarded > 0) {
+      out.println("That discards at least " + AofEdit.commands(discarded) + ". " + EDIT_ADVICE);
+    }
+    if (!lostEnd) {
+      confirm(out, in);
+    }
+    cut(path, whole, null);
     return Outcome.CUT;
+  }
+
+  private static long commandsFrom(Path path, long offset) throws IOException {
+    return new AofPart(path, false, offset).writes;
   }
 
   private CliExit end(String reason) {

@@ -23,28 +23,26 @@ public final class CheckAofMain {
       out.println(Programs.version("vigil-check-aof"));
       return 0;
     }
-    Mode mode = Mode.TELL;
-    long untilSeconds = 0;
-    if (arguments.length == 2 && arguments[0].equals("--fix")) {
-      mode = Mode.FIX;
-    } else if (arguments.length == 3 && arguments[0].equals("--truncate-to-timestamp")) {
-      mode = Mode.CUT_TO_TIMESTAMP;
-      try {
-        untilSeconds = Long.parseLong(arguments[1]);
-      } catch (NumberFormatException e) {
-        out.println("Invalid timestamp, aborting...");
-        return 1;
-      }
-    } else if (arguments.length != 1) {
-      out.println(
-          "Usage: "
-              + Programs.name("vigil-check-aof")
-              + " [--fix|--truncate-to-timestamp $timestamp] <file.manifest|file.aof>");
-      return 1;
+    String option = arguments.length > 1 ? arguments[0] : "";
+    int values = option.equals("--truncate-to-timestamp") || option.equals("--drop") ? 1 : 0;
+    if (arguments.length != (option.isEmpty() ? 1 : 2 + values)) {
+      return usage(out);
     }
     String path = arguments[arguments.length - 1];
     try {
-      new AofCheck(out, in, mode, untilSeconds, nowMs).run(Path.of(path));
+      switch (option) {
+        case "" -> new AofCheck(out, in, Mode.TELL, 0, nowMs).run(Path.of(path));
+        case "--fix" -> new AofCheck(out, in, Mode.FIX, 0, nowMs).run(Path.of(path));
+        case "--truncate-to-timestamp" ->
+            new AofCheck(out, in, Mode.CUT_TO_TIMESTAMP, seconds(out, arguments[1]), nowMs)
+                .run(Path.of(path));
+        case "--list-flushes" -> new AofEdit(out, in, nowMs, Path.of(path)).list();
+        case "--drop" -> new AofEdit(out, in, nowMs, Path.of(path)).drop(arguments[1]);
+        case "--accept-edit" -> new AofEdit(out, in, nowMs, Path.of(path)).acceptEdit();
+        default -> {
+          return usage(out);
+        }
+      }
       return 0;
     } catch (CliExit exit) {
       return exit.code();
@@ -53,5 +51,22 @@ public final class CheckAofMain {
       out.println("Cannot open file " + file + ": " + SystemErrors.reason(e));
       return 1;
     }
+  }
+
+  private static long seconds(PrintStream out, String text) {
+    try {
+      return Long.parseLong(text);
+    } catch (NumberFormatException e) {
+      out.println("Invalid timestamp, aborting...");
+      throw new CliExit(1, null);
+    }
+  }
+
+  private static int usage(PrintStream out) {
+    String name = Programs.name("vigil-check-aof");
+    out.println(
+        "Usage: " + name + " [--fix|--truncate-to-timestamp $timestamp] <file.manifest|file.aof>");
+    out.println("       " + name + " --list-flushes|--drop $id|--accept-edit <file.manifest>");
+    return 1;
   }
 }

@@ -22,8 +22,8 @@ final class CommandScan implements Closeable {
   private static final int MOST_LINE_BYTES = 127;
   private static final int SKIP_BYTES = 64 * 1024;
 
-  /** As long as a name needs to be to be told from MULTI and EXEC. */
-  private static final int NAME_BYTES = 8;
+  /** More than any name or argument that the tools look for. */
+  private static final int NAME_BYTES = 16;
 
   private final String path;
   private final InputStream in;
@@ -34,6 +34,8 @@ final class CommandScan implements Closeable {
   private boolean inTransaction;
   private boolean atEnd;
   private String problem;
+  private String name = "";
+  private String firstArgument = "";
 
   /** Begins at {@code offset}. */
   CommandScan(Path path, long offset) throws IOException {
@@ -132,13 +134,27 @@ final class CommandScan implements Closeable {
   /** Reads a command; false if there is none that is whole and in place. */
   boolean command() throws IOException {
     long words = number('*');
+    name = "";
+    firstArgument = "";
     for (long i = 0; i < words; i++) {
       String start = word();
       if (start == null || (i == 0 && !follows(start.toLowerCase(Locale.ROOT)))) {
         return false;
       }
+      name = i == 0 ? start : name;
+      firstArgument = i == 1 ? start : firstArgument;
     }
     return words >= 0;
+  }
+
+  /** The beginning of the last command's name. */
+  String name() {
+    return name;
+  }
+
+  /** The beginning of its first argument, or empty. */
+  String firstArgument() {
+    return firstArgument;
   }
 
   private boolean follows(String name) {

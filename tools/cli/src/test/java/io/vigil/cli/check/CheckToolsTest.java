@@ -16,11 +16,13 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The expected texts are those of redis-check-aof and redis-check-rdb 7.0.15. */
+/** The expected texts are those of redis-check-aof and redis-check-rdb 7.0.15, but for the copy. */
 class CheckToolsTest {
   private static final String SET = "*3\r\n$3\r\nSET\r\n$1\r\na\r\n$1\r\n1\r\n";
   private static final String MULTI = "*1\r\n$5\r\nMULTI\r\n";
   private static final long NOW_MS = 1_700_000_000_000L;
+  private static final String KEPT =
+      "The bytes that are cut off are kept in vigil-replaced-" + NOW_MS;
 
   @TempDir private Path folder;
 
@@ -89,7 +91,8 @@ class CheckToolsTest {
     assertThat(check("n\n", "--fix", path)).isEqualTo(new Result(1, question + "Aborting...\n"));
     assertThat(read("a")).hasSize(37);
     assertThat(check("y\n", "--fix", path))
-        .isEqualTo(new Result(0, question + "Successfully truncated AOF a\n"));
+        .isEqualTo(new Result(0, question + KEPT + "\nSuccessfully truncated AOF a\n"));
+    assertThat(read("vigil-replaced-" + NOW_MS + "/a.from-27")).isEqualTo("*2\r\n$3\r\nge");
     assertThat(read("a")).isEqualTo(SET);
   }
 
@@ -176,9 +179,11 @@ class CheckToolsTest {
                 0x              23: Reached EOF before reading EXEC for MULTI
                 AOF analyzed: filename=i, size=42, ok_up_to=27, ok_up_to_line=11, diff=15
                 This will shrink the AOF i from 42 bytes, with 15 bytes, to 27 bytes
-                Continue? [y/N]: Successfully truncated AOF i
+                Continue? [y/N]: %s
+                Successfully truncated AOF i
                 All AOF files and manifest are valid
-                """));
+                """
+                    .formatted(KEPT)));
   }
 
   private static String dataFile() throws IOException {
@@ -227,7 +232,9 @@ class CheckToolsTest {
     assertThat(check("").text)
         .isEqualTo(
             "Usage: vigil-check-aof [--fix|--truncate-to-timestamp $timestamp]"
-                + " <file.manifest|file.aof>\n");
+                + " <file.manifest|file.aof>\n"
+                + "       vigil-check-aof --list-flushes|--drop $id|--accept-edit"
+                + " <file.manifest>\n");
     assertThat(check("", "--fix").text)
         .isEqualTo("Cannot open file --fix: No such file or directory\n");
     ByteArrayOutputStream err = new ByteArrayOutputStream();

@@ -64,6 +64,13 @@ public final class AofFiles {
     return path(Manifest.nameFor(fileName));
   }
 
+  /** Ends a message about changed files, since only the user knows whether that is damage. */
+  public String adviceForEdit() {
+    return " If you have edited the file yourself, run 'vigil-check-aof --accept-edit "
+        + manifestPath()
+        + "', which keeps all of its commands.";
+  }
+
   public String recordPath() {
     return path(fileName + ".record");
   }

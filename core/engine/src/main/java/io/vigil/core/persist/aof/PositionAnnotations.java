@@ -6,6 +6,7 @@ import io.vigil.core.propagation.Position;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.stream.Stream;
 
 /**
  * Records the replication position in an incremental AOF, as annotations that Redis skips.
@@ -14,7 +15,7 @@ import java.util.Arrays;
  *   #POS:group:epoch:id:offset:database:flags   first in a file, and when more than the offset changes
  *   #OFF:offset                                 after every other batch of commands
  *   #VIEW:text, then #VIEW+text ...             in strong mode, before a #POS with other voters
- *   #CUT                                        where vigil-check-aof removed a damaged remainder
+ *   #CUT                                        where vigil-check-aof removed commands
  * </pre>
  *
  * An annotation describes everything before it. Commands after the last one (a torn write, or
@@ -91,6 +92,11 @@ public final class PositionAnnotations {
 
   private boolean differsInOffsetOnly(Position position) {
     return last != null && last.equalsExceptOffset(position);
+  }
+
+  /** True for an annotation that is part of a position. */
+  public static boolean isOfPosition(String line) {
+    return Stream.of(FULL, OFFSET, VIEW, VIEW_CONTINUED).anyMatch(line::startsWith);
   }
 
   /** Starts over from {@code position}, which may be null. */
