@@ -21,7 +21,7 @@ class AofDamageTest {
   private final CommandTester writer = new CommandTester("");
   private final Map<String, String> files = new TreeMap<>();
   private final CommandTester reader = new CommandTester("");
-  private boolean isVoter;
+  private boolean isStart;
 
   private void start(String fsync, String preamble) {
     writer.run("CONFIG", "SET", "appendfsync", fsync, "aof-use-rdb-preamble", preamble);
@@ -62,8 +62,8 @@ class AofDamageTest {
           }
 
           @Override
-          public boolean cutsUnsyncedHoles() {
-            return isVoter;
+          public boolean mayFollowPowerCut() {
+            return isStart;
           }
         };
     reader.node().loader.aofLoad(aof, owner).start(aof.readManifest());
@@ -153,11 +153,11 @@ class AofDamageTest {
   }
 
   @Test
-  void onlyAVoterCutsAHoleAndOnlyInUnsyncedWrites() throws Exception {
+  void onlyAStartCutsAHoleAndOnlyInUnsyncedWrites() throws Exception {
     start("always", "yes");
     String lastWrite = zero(append("a", "v".repeat(3_000)), 1024, 1536);
     assertThat(loadWith(FIRST, lastWrite)).isEqualTo(REFUSED);
-    isVoter = true;
+    isStart = true;
     assertThat(loadWith(FIRST, lastWrite)).isEqualTo("a");
     assertThat(loadWith(FIRST, zero(append("b"), 1024, 1536))).isEqualTo(REFUSED);
   }

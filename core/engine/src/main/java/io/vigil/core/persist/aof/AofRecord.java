@@ -84,6 +84,7 @@ public record AofRecord(
               ? "To go on without the missing writes, run 'vigil-check-aof --fix "
                   + files.manifestPath()
                   + "'."
+                  + files.adviceForEdit()
               : "If you have replaced the files on purpose, delete " + files.recordPath() + ".")
           + " To start from the last RDB file instead, move the directory away.";
     }
@@ -153,6 +154,11 @@ public record AofRecord(
   /** Null if nothing is recorded of that file. */
   Proof proofOf(Segment segment) {
     return proofs.stream().filter(each -> each.isOf(segment)).findFirst().orElse(null);
+  }
+
+  /** True if a server that writes checksums has begun or continued that file. */
+  public boolean lists(Segment segment) {
+    return proofOf(segment) != null;
   }
 
   /** The record of the same AOF after its end has been cut off on purpose. */

@@ -11,7 +11,7 @@ import java.util.zip.CRC32C;
  * commands' framing, so text inside a value is never taken for a trailer.
  *
  * <p>Bytes after the last trailer come from a crash or from a server that writes no checksums. They
- * are left to the loader, except for the zeros that a power cut leaves.
+ * are left to the loader, except for the zeros and the garbage that a power cut leaves.
  */
 public final class AofScan {
   private static final int BLOCK_BYTES = 64 * 1024;
@@ -23,8 +23,6 @@ public final class AofScan {
     NONE,
     /** The file ends in zeros where its last writes should be. */
     ZERO_TAIL,
-    /** Zeros precede later writes, but none of them is known to have been fsynced. */
-    UNSYNCED_HOLE,
     /** Other bytes stand in place of writes that are not known to have been fsynced. */
     GARBLED_TAIL,
     DAMAGE
@@ -82,8 +80,15 @@ public final class AofScan {
   private boolean irregular;
   private boolean hasSectorInValue;
 
+  /** The end of the last record before the first irregular one since the last trailer. */
+  private long regularBytes;
+
+  /** The last trailer that was read has this file's tag. */
+  private boolean hasOwnTag;
+
   private boolean findsGarbledTail;
   private boolean beginsWithChecksums;
+  private boolean hasOneWriter;
 
   /** Reads {@code file} from its start; the caller closes it. */
   public AofScan(Seekable file) {
@@ -94,10 +99,12 @@ public final class AofScan {
    * Tells a {@link Fault#GARBLED_TAIL} from damage, for a node that can do without that tail.
    *
    * @param ownFile false if a server that writes no checksums may have begun the file
+   * @param oneWriter false if such a server may have appended to it, or a user may have edited it
    */
-  public void findGarbledTail(boolean ownFile) {
+  public void findGarbledTail(boolean ownFile, boolean oneWriter) {
     findsGarbledTail = true;
     beginsWithChecksums = ownFile;
+    hasOneWriter = oneWriter;
   }
 
   /** Scans some more; null until the verdict is known. */
@@ -105,6 +112,7 @@ public final class AofScan {
     long until = offset() + STEP_BYTES;
     while (offset() < until) {
       recordOffset = offset();
+      regularBytes = irregular ? regularBytes : recordOffset;
       if (at == limit && !refill()) {
         if (irregular && mayBeGarbled()) {
           return diagnose();
@@ -222,7 +230,8 @@ public final class AofScan {
 
   private boolean verify(int length, int sectionCrc) {
     Trailer trailer = Trailer.parse(line, length);
-    mismatch = trailer == null || trailer.crc() != sectionCrc || !isOwn(trailer);
+    hasOwnTag = trailer != null && isOwn(trailer);
+    mismatch = !hasOwnTag || trailer.crc() != sectionCrc;
     if (!mismatch) {
       crc.reset();
       crc.update(line, 0, length);
@@ -247,25 +256,15 @@ public final class AofScan {
         new AofRemainder(file, chained ? verifiedBytes : recordOffset, recordOffset, this::isOwn);
     rest.readUntilSyncedBeyond(verifiedBytes);
     boolean endsAtZero = lastByte == 0;
-    // A sector of garbage inside a value leaves the framing intact, and only the trailer would
-    // tell.
-    boolean garbled =
-        mismatch
-            || irregular
-            || lastByte > 0
-            || rest.hasTrailer()
-            || (endsAtZero && rest.nonZeroBytes() > failedAt)
-            || (hasSectorInValue && chained);
-    if (garbled && mayBeGarbled() && rest.syncedBytes() <= verifiedBytes) {
-      return verdict(
-          Fault.GARBLED_TAIL, verifiedBytes, "no checksum holds after offset " + verifiedBytes);
+    boolean sealed = mismatch || rest.hasTrailer();
+    boolean foreign = irregular || (endsAtZero ? rest.nonZeroBytes() > failedAt : lastByte > 0);
+    if (mayBeGarbled() && rest.syncedBytes() <= verifiedBytes && isGarbled(sealed, foreign)) {
+      long good = sealed || hasOneWriter ? verifiedBytes : wholeBytes(rest);
+      return verdict(Fault.GARBLED_TAIL, good, "no checksum holds after offset " + good);
     }
-    if (mismatch || rest.hasTrailer()) {
-      boolean hole = endsAtZero || rest.firstZeroSector() < failedAt;
-      String where = "its checksum fails from offset " + verifiedBytes;
-      return hole && rest.syncedBytes() <= verifiedBytes
-          ? verdict(Fault.UNSYNCED_HOLE, verifiedBytes, where + ", where a range is zeroed")
-          : verdict(Fault.DAMAGE, verifiedBytes, where);
+    if (sealed) {
+      return verdict(
+          Fault.DAMAGE, verifiedBytes, "its checksum fails from offset " + verifiedBytes);
     }
     if (endsAtZero && (chained || rest.nonZeroBytes() < failedAt)) {
       // A zeroed page inside a value leaves the framing intact.
@@ -275,8 +274,29 @@ public final class AofScan {
     return verdict(Fault.NONE, file.size(), null);
   }
 
+  /**
+   * Whether a power cut explains the failure. It replaces whole sectors, which breaks the framing
+   * unless they lie inside a value.
+   *
+   * @param sealed a trailer follows the last one that holds
+   * @param foreign the framing has bytes that no server writes
+   */
+  private boolean isGarbled(boolean sealed, boolean foreign) {
+    if (hasOneWriter) {
+      return sealed || foreign || (hasSectorInValue && verifiedBytes > 0);
+    }
+    boolean mayBeEdit = mismatch && hasOwnTag && !irregular && !hasSectorInValue;
+    return sealed ? !mayBeEdit : foreign;
+  }
+
+  /** Whole commands without a trailer may be writes that another server has acknowledged. */
+  private long wholeBytes(AofRemainder rest) {
+    return Math.max(verifiedBytes, Math.min(regularBytes, rest.firstZeroSector()));
+  }
+
   private boolean mayBeGarbled() {
-    return findsGarbledTail && (verifiedBytes > 0 || beginsWithChecksums || recordOffset == 0);
+    return findsGarbledTail
+        && (verifiedBytes > 0 || beginsWithChecksums || (hasOneWriter && recordOffset == 0));
   }
 
   private Verdict verdict(Fault fault, long goodBytes, String problem) {

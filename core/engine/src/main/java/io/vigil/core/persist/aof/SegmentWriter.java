@@ -7,7 +7,6 @@ import io.vigil.core.env.Disk.DiskFile;
 import io.vigil.core.env.Env;
 import io.vigil.core.env.Offload.FileJob;
 import io.vigil.core.observe.Observations;
-import io.vigil.core.persist.store.Persistence;
 import io.vigil.core.propagation.AofSink;
 import io.vigil.core.propagation.Position;
 import io.vigil.core.resp.ReplyWriter;
@@ -27,8 +26,7 @@ import java.util.function.Supplier;
  *
  *   always     one fsync for all commands of an event-loop iteration, on the loop; or, {@link
  *              #background in the background}, one for all that ran during the previous fsync
- *   everysec   once a second in a job; while it runs writes wait, for two seconds at most,
- *              except in a group and in a default AOF
+ *   everysec   once a second in a job; writes do not wait for it
  *   no         left to the system
  * </pre>
  *
@@ -47,7 +45,7 @@ final class SegmentWriter implements AofSink {
   private static final int NO_DATABASE = -1;
   private static final long SYNC_EVERY_MS = 1000;
   private static final long NOTE_SYNC_AFTER_MS = 500;
-  private static final long LONGEST_POSTPONED_MS = 2000;
+  private static final long SLOW_SYNC_MS = 2000;
   private static final long REPORT_EVERY_MS = 30_000;
 
   /** More than this goes to the page cache without waiting for a background fsync to end. */
@@ -106,7 +104,6 @@ final class SegmentWriter implements AofSink {
   /** How many fsyncs have failed. A later one confirms nothing that was written before. */
   private int failedSyncs;
 
-  private long postponedSinceMs = -1;
   private long delayedSyncs;
   private String writeFailure;
   private long lastReportMs = Long.MIN_VALUE;
@@ -246,7 +243,6 @@ final class SegmentWriter implements AofSink {
     durable = NOWHERE;
     annotations.reset(null);
     database = NO_DATABASE;
-    postponedSinceMs = -1;
     writeFailure = null;
     if (file != null) {
       DiskFile old = file;
@@ -418,10 +414,10 @@ final class SegmentWriter implements AofSink {
     }
     // Losing an annotation alone loses no data, so it is not worth an fsync or a wait for one.
     boolean staysSynced = !hasEffects && syncedBytes == fileBytes;
-    if (writeFailure == null && (hasEffects || force || running == null || writesAtOnce())) {
+    if (writeFailure == null && (hasEffects || force || running == null || syncsEverySecond())) {
       staysSynced &= !annotate(force);
-      // With an fsync for each write, the voter's record shows such damage instead.
-      if (!hasEffects && noteLastSync() && syncsEverySecond()) {
+      // With an fsync for each write, a second one would delay the next reply.
+      if (!hasEffects && noteLastSync() && syncsEverySecond() && !syncsEachBatchLater()) {
         staysSynced = false;
       }
     }
@@ -435,12 +431,11 @@ final class SegmentWriter implements AofSink {
   }
 
   /**
-   * A group's node cuts off damage in writes that no later trailer reports as fsynced, so the last
-   * ones before a pause get such a trailer too. True if this has added one.
+   * A start cuts off damage in writes that no later trailer reports as fsynced, so the last ones
+   * before a pause get such a trailer too. True if this has added one.
    */
   private boolean noteLastSync() {
     if (durable.appendedBytes > notedBytes
-        && settings.vigilGroup.isSet()
         && env.clock().monotonicMs() - lastSyncMs >= NOTE_SYNC_AFTER_MS) {
       notedBytes = durable.appendedBytes;
       buffer.write(ChecksumChain.line(ChecksumChain.SYNCED));
@@ -473,38 +468,18 @@ final class SegmentWriter implements AofSink {
     return settings.appendFsync.get().equals("everysec");
   }
 
-  /** A group's node acknowledges what it has written, so it cannot wait for an fsync. */
-  private boolean writesAtOnce() {
-    return syncsEverySecond()
-        && (settings.vigilGroup.isSet() || Persistence.hasDefaultAof(settings));
-  }
-
-  /** A write beside a sync of the same file may take as long as the sync. */
+  /**
+   * A write beside an fsync of the same file may take as long as that fsync. Only writes whose
+   * replies wait for the next fsync are postponed, since a crash would lose any others.
+   */
   private boolean mustWait() {
-    if (running == null || writesAtOnce()) {
-      return false;
-    }
-    if (!syncsEverySecond()) {
-      return background && buffer.pendingBytes() < MAX_POSTPONED_BYTES;
-    }
-    long now = env.clock().monotonicMs();
-    if (postponedSinceMs < 0) {
-      postponedSinceMs = now;
-      return true;
-    }
-    if (now - postponedSinceMs < LONGEST_POSTPONED_MS) {
-      return true;
-    }
-    delayedSyncs++;
-    env.log()
-        .notice(
-            "Asynchronous AOF fsync is taking too long (disk is busy?). Writing the AOF buffer"
-                + " without waiting for fsync to complete, this may slow down Redis.");
-    return false;
+    return running != null
+        && background
+        && !syncsEverySecond()
+        && buffer.pendingBytes() < MAX_POSTPONED_BYTES;
   }
 
   private boolean writeBuffer() {
-    postponedSinceMs = -1;
     if (flushSleepMicros > 0) {
       env.host().stall(flushSleepMicros);
     }
@@ -733,9 +708,12 @@ final class SegmentWriter implements AofSink {
     submitSync(
         () -> syncInLane(behind),
         failure -> {
+          long nanos = env.clock().monotonicNanos() - startNanos;
           if (syncsEachBatchLater()) {
-            long nanos = env.clock().monotonicNanos() - startNanos;
             observed.spike("aof-fsync-always", nanos, env.clock());
+          } else if (nanos / 1_000_000 >= SLOW_SYNC_MS) {
+            delayedSyncs++;
+            env.log().notice("Asynchronous AOF fsync is taking too long (disk is busy?).");
           }
           syncEnded(failure, failedSyncs != failedBefore);
         });

@@ -33,8 +33,8 @@ import java.util.List;
  *   else                  {@link AofScan}, then {@link FileCommands} -> the dispatcher, as {@code Origin.LOADING}
  * </pre>
  *
- * <p>Only the end of the last file may be torn: a process that was killed leaves it so. With {@code
- * aof-load-truncated} it is cut off. Whatever else is wrong stops the node with the files
+ * <p>Only the end of the last file may be torn or garbled, as a kill or a power cut leaves it. With
+ * {@code aof-load-truncated} it is cut off. Whatever else is wrong stops the node with the files
  * untouched, unless its {@link DamageHandler} recovers: it is never started on part of its data.
  *
  * <p>Keys that have expired stay until the end, since later commands may rest on them.
@@ -205,18 +205,18 @@ public final class AofLoad {
     AofScan scan = base == null ? new AofScan(steps.file()) : null;
     if (scan != null && cutsGarbledTail()) {
       Position before = commands.annotations().position();
-      scan.findGarbledTail(before != null && !before.view().isEmpty());
+      boolean ownFile = record.lists(segment) || (before != null && !before.view().isEmpty());
+      scan.findGarbledTail(ownFile, persistence.settings().vigilGroup.isSet());
     }
     env.timers().schedule(0, scan == null ? this::turn : () -> verify(scan));
   }
 
-  /** A group's voter notices by itself whether it had acknowledged what is cut off. */
+  /** A power cut can garble only the last file, since the others have been fsynced. */
   private boolean cutsGarbledTail() {
     return cutsTornEnd
         && index == segments.size() - 1
         && segment.kind() != Manifest.Kind.BASE
-        && persistence.settings().vigilGroup.isSet()
-        && owner.cutsUnsyncedHoles();
+        && owner.mayFollowPowerCut();
   }
 
   /** Intact writes may follow the garbage. A full disk must not cost the rest of the file. */
@@ -252,8 +252,7 @@ public final class AofLoad {
     String previous = previousBytes < 0 ? null : verdict.problemOfPrevious(previousBytes);
     if (previous != null) {
       damaged(describeDamage(segments.get(index - 1), previous));
-    } else if (verdict.fault() == AofScan.Fault.DAMAGE
-        || (verdict.fault() == AofScan.Fault.UNSYNCED_HOLE && !owner.cutsUnsyncedHoles())) {
+    } else if (verdict.fault() == AofScan.Fault.DAMAGE) {
       damaged(describeDamage(segment, verdict.problem()));
     } else {
       turn();
@@ -271,7 +270,8 @@ public final class AofLoad {
             ? ", or copy the files and run 'vigil-check-aof --fix "
                 + files.manifestPath()
                 + "', which discards everything from that offset on."
-            : " or a replica's copy.");
+            : " or a replica's copy.")
+        + (file.kind() == Manifest.Kind.BASE ? "" : files.adviceForEdit());
   }
 
   private void readFailed(IOException e) {

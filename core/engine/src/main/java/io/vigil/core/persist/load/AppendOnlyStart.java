@@ -76,8 +76,8 @@ final class AppendOnlyStart {
           }
 
           @Override
-          public boolean cutsUnsyncedHoles() {
-            return damage.cutsUnsyncedHoles();
+          public boolean mayFollowPowerCut() {
+            return damage.mayFollowPowerCut();
           }
         };
     verifyAndLoad(file.files(), manifest, owner);

@@ -9,11 +9,8 @@ public interface DamageHandler {
     return false;
   }
 
-  /**
-   * True if zeros among writes that were not yet fsynced may be cut off like a torn tail. That
-   * takes another record of what was acknowledged, which only a voter has.
-   */
-  default boolean cutsUnsyncedHoles() {
+  /** True at a start, when garbage in writes that were never fsynced is no sign of damage. */
+  default boolean mayFollowPowerCut() {
     return false;
   }
 }

@@ -207,8 +207,8 @@ public final class DataLoader {
       }
 
       @Override
-      public boolean cutsUnsyncedHoles() {
-        return owner.isVoter();
+      public boolean mayFollowPowerCut() {
+        return true;
       }
 
       @Override

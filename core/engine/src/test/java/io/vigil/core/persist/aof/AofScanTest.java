@@ -49,7 +49,11 @@ class AofScanTest {
   }
 
   private static Verdict asVoter(String text) throws IOException {
-    return scan(text, scan -> scan.findGarbledTail(false));
+    return scan(text, scan -> scan.findGarbledTail(false, true));
+  }
+
+  private static Verdict asServer(String text) throws IOException {
+    return scan(text, scan -> scan.findGarbledTail(false, false));
   }
 
   private static void expect(Verdict verdict, Fault fault, long goodBytes) {
@@ -68,6 +72,7 @@ class AofScanTest {
     for (int length = 0; length <= file.length(); length++) {
       expect(plain(file.substring(0, length)), Fault.NONE, length);
       expect(asVoter(file.substring(0, length)), Fault.NONE, length);
+      expect(asServer(file.substring(0, length)), Fault.NONE, length);
     }
   }
 
@@ -79,6 +84,7 @@ class AofScanTest {
         String torn = before + overwrite(SET, kept, SET.length(), '\0');
         expect(plain(torn), Fault.ZERO_TAIL, before.length());
         expect(asVoter(torn), Fault.ZERO_TAIL, before.length());
+        expect(asServer(torn), Fault.ZERO_TAIL, before.length());
       }
       expect(plain(before + "#TS:\0\0"), Fault.ZERO_TAIL, before.length());
     }
@@ -92,6 +98,7 @@ class AofScanTest {
     section(SET, first + 1);
     for (int at = first; at < second - 1; at++) {
       expect(asVoter(overwrite(file, at, at + 1, 'z')), Fault.DAMAGE, first);
+      expect(asServer(overwrite(file, at, at + 1, 'z')), Fault.DAMAGE, first);
       expect(asVoter(overwrite(file, at, at + 1, '\0')), Fault.DAMAGE, first);
       if (at < first + SET.length()) {
         expect(plain(overwrite(unsynced, at, at + 1, 'z')), Fault.DAMAGE, first);
@@ -117,14 +124,40 @@ class AofScanTest {
         "#no return\n",
         "*99999999999999999999\r\n"
       })
-  void onlyAVoterCutsOffWhatNoWriterProduces(String garbage) throws IOException {
+  void aStartCutsOffWhatNoWriterProduces(String garbage) throws IOException {
     int end = section(SET, 0);
     expect(asVoter(file + SET + garbage), Fault.GARBLED_TAIL, end);
     assertThat(plain(file + garbage).fault()).isEqualTo(Fault.NONE);
     assertThat(asVoter(SET + garbage).fault())
         .as("Redis may have written it")
         .isEqualTo(Fault.NONE);
-    expect(scan(SET + garbage, scan -> scan.findGarbledTail(true)), Fault.GARBLED_TAIL, 0);
+    expect(scan(SET + garbage, scan -> scan.findGarbledTail(true, true)), Fault.GARBLED_TAIL, 0);
+    expect(asServer(file + garbage), Fault.GARBLED_TAIL, end);
+    expect(asServer(file + LONG_SET + garbage), Fault.GARBLED_TAIL, end + LONG_SET.length());
+    expect(scan(garbage, scan -> scan.findGarbledTail(true, false)), Fault.GARBLED_TAIL, 0);
+    assertThat(asServer(garbage + SET).fault()).as("a file of Redis").isEqualTo(Fault.NONE);
+  }
+
+  @Test
+  void anEditOfUnsyncedWritesIsNoGarbage() throws IOException {
+    String flush = encode("FLUSHALL");
+    int first = section(SET, 0);
+    section(flush, 0);
+    section(SET, 0);
+    expect(asServer(file.replace(flush, "")), Fault.DAMAGE, first);
+    expect(asServer(overwrite(file, first, first + 20, 'z')), Fault.GARBLED_TAIL, first);
+  }
+
+  @Test
+  void aStaleSectionOfAnotherFileIsGarbage() throws IOException {
+    int end = section(SET, 0);
+    expect(asServer(file + SET + "#CRC:0008:0:00000000\r\n"), Fault.GARBLED_TAIL, end);
+  }
+
+  @Test
+  void aZeroedSectorBeforeGarbageIsNotLoaded() throws IOException {
+    section(SET, 0);
+    expect(asServer(overwrite(file + LONG_SET, 512, 1024, '\0') + "x"), Fault.GARBLED_TAIL, 512);
   }
 
   @Test
@@ -145,16 +178,19 @@ class AofScanTest {
     section(SET, 0);
     String torn = encode("SET", "v".repeat(valueBytes), "v") + "*3";
     assertThat(asVoter(file + torn).fault()).isEqualTo(expected);
-    assertThat(scan(torn, scan -> scan.findGarbledTail(true)).fault()).isEqualTo(Fault.NONE);
+    assertThat(scan(torn, scan -> scan.findGarbledTail(true, true)).fault()).isEqualTo(Fault.NONE);
+    assertThat(asServer(file + torn).fault()).as("Redis may have appended").isEqualTo(Fault.NONE);
   }
 
   @ParameterizedTest
-  @CsvSource({"512, 1024, UNSYNCED_HOLE", "513, 1024, DAMAGE", "513, 1535, DAMAGE"})
-  void aPowerCutZeroesOnlyWholeSectors(int from, int to, Fault expected) throws IOException {
-    int first = section(LONG_SET, 0);
-    expect(plain(overwrite(file, from, to, '\0')), expected, 0);
-    section(SET, first);
-    expect(plain(overwrite(file, from, to, '\0')), Fault.DAMAGE, 0);
+  @ValueSource(chars = {'\0', 'z'})
+  void aSectorInAValueIsGarbageUntilItIsFsynced(char with) throws IOException {
+    int first = section(SET, 0);
+    int second = section(LONG_SET, first);
+    expect(asServer(overwrite(file, 512, 1024, with)), Fault.GARBLED_TAIL, first);
+    expect(plain(overwrite(file, 512, 1024, with)), Fault.DAMAGE, first);
+    section(SET, second);
+    expect(asServer(overwrite(file, 512, 1024, with)), Fault.DAMAGE, first);
   }
 
   @Test
@@ -166,7 +202,7 @@ class AofScanTest {
     expect(plain(overwrite(file + LONG_SET, 512, 1024, '\0') + "\0"), Fault.ZERO_TAIL, 512);
     expect(plain(overwrite(LONG_SET, 512, 1024, '\0') + "\0"), Fault.ZERO_TAIL, LONG_SET.length());
     section(SET, first);
-    expect(plain(overwrite(file, first, first + 3, '\0')), Fault.UNSYNCED_HOLE, first);
+    expect(asServer(overwrite(file, first, first + 3, '\0')), Fault.GARBLED_TAIL, first);
   }
 
   @Test

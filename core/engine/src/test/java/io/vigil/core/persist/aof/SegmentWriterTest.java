@@ -179,23 +179,21 @@ class SegmentWriterTest implements SegmentWriter.Owner {
   }
 
   @Test
-  void withEverysecWritesWaitTwoSecondsForARunningFsync() throws Exception {
+  void withEverysecWritesDoNotWaitForARunningFsync() throws Exception {
     startOnLoop("everysec");
     append("one");
     writeAfter(1000);
     writeAfter(500);
     write("two");
-    writeAfter(1999);
-    assertThat(writer.isWritten()).isFalse();
-    assertThat(writer.pendingSyncs()).isOne();
-    writeAfter(1);
     assertThat(writer.isWritten()).isTrue();
-    assertThat(writer.delayedSyncs()).isOne();
+    assertThat(writer.pendingSyncs()).isOne();
+    writeAfter(1500);
     append("three");
     writer.write(true);
     assertThat(disk.text("a")).contains("three");
     assertThat(fsyncs()).isOne();
     assertThat(writer.syncedOffset()).as("what preceded the fsync").isOne();
+    assertThat(writer.delayedSyncs()).isOne();
   }
 
   @Test
@@ -278,8 +276,8 @@ class SegmentWriterTest implements SegmentWriter.Owner {
   }
 
   @ParameterizedTest
-  @CsvSource({"always, true, 1", "everysec, true, 2", "everysec, false, 1"})
-  void anIdleGroupNodeNotesItsLastFsyncOnce(String policy, boolean group, int expectedFsyncs)
+  @CsvSource({"always, true, 1", "everysec, true, 2", "everysec, false, 2"})
+  void anIdleNodeNotesItsLastFsyncOnce(String policy, boolean group, int expectedFsyncs)
       throws Exception {
     start(policy, group, group);
     append("one");
@@ -289,7 +287,7 @@ class SegmentWriterTest implements SegmentWriter.Owner {
     assertThat(disk.text("a")).doesNotContain("#SYNCED");
     writeAfter(1);
     String noted = disk.text("a");
-    assertThat(noted.contains("#SYNCED")).isEqualTo(group);
+    assertThat(noted).contains("#SYNCED");
     for (int second = 0; second < 3; second++) {
       writeAfter(1000);
       assertThat(fsyncs()).isEqualTo(expectedFsyncs);

@@ -204,15 +204,13 @@ class DamagedStartTest {
   }
 
   @Test
-  void onlyAGroupsVoterCutsGarbageOffItsOwnLastFile() {
+  void aGroupsNodeCutsGarbageOffItsOwnLastFile() {
     files.put(INCREMENT, SET + "junk");
     assertThat(voter(GROUP).load().repaired).as("a base of Redis").isNotNull();
     files.put(BASE, withKey("saved", POSITION));
     assertThat(voter(GROUP).load().repaired).as("a base from before the group").isNotNull();
     files.put(BASE, withKey("saved", POSITION.withView("voters")));
-    assertThat(voter(AOF).load().repaired).isNotNull();
     assertThat(voter(GROUP + "aof-load-truncated no").load().repaired).isNotNull();
-    new StorageTester(GROUP, files).assertRefused("Bad file format");
 
     StorageTester writer = started(AOF);
     writer.run("SET", "key", "checked");
@@ -231,6 +229,23 @@ class DamagedStartTest {
     assertThat(node.log()).contains("cannot be kept");
     assertThat(node.disk.afterPowerCut()).containsEntry(INCREMENT, "");
     assertThat(node.disk.files().keySet()).noneMatch(path -> path.contains(".from-"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anyServerSetsGarbageAside(boolean hasWrites) {
+    StorageTester writer = started(AOF);
+    if (hasWrites) {
+      writer.run("SET", "key", "checked");
+    }
+    String checked = writer.disk.text(INCREMENT);
+    Map<String, String> left = new TreeMap<>(writer.disk.files());
+    left.put(INCREMENT, checked + "junk\n" + SET);
+    new StorageTester(AOF + "aof-load-truncated no", left).assertRefused("Bad file format");
+    StorageTester node = started(AOF, left);
+    assertThat(node.get("key")).isEqualTo(hasWrites ? "checked" : null);
+    assertThat(node.setAside())
+        .isEqualTo(Map.of("appendonly.aof.1.incr.aof.from-" + checked.length(), "junk\n" + SET));
   }
 
   @Test
