@@ -201,7 +201,7 @@ class VoterStateTest {
   void aDamagedOrForeignMarkProvesNothing(Durability level) throws IOException {
     join(level);
     byte[] flipped = disk.bytes(MARK);
-    flipped[flipped.length - 5] = 0; // The offset's lowest byte.
+    flipped[95] = 0; // The offset's lowest byte.
     new AcknowledgedMark(world.env(disk), VOTER_FILE).create(id("b"), GROUP, START, START);
     for (byte[] mark : List.of(disk.bytes(MARK), flipped, new byte[0])) {
       disk.put(MARK, mark);

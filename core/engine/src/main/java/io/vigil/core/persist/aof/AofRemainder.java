@@ -21,6 +21,7 @@ final class AofRemainder {
   private long nonZeroBytes;
   private long firstZeroSector = Long.MAX_VALUE;
   private long syncedBytes = -1;
+  private long firstTrailer = Long.MAX_VALUE;
 
   /** Looks for zeros from {@code from} on, and for trailers from {@code trailersFrom} on. */
   AofRemainder(Seekable file, long from, long trailersFrom, Predicate<Trailer> isOwn) {
@@ -64,6 +65,7 @@ final class AofRemainder {
   private void lineEnded() {
     Trailer trailer = Trailer.parse(line, lineLength);
     if (trailer != null && isOwn.test(trailer)) {
+      firstTrailer = Math.min(firstTrailer, offset - lineLength);
       long synced = offset - lineLength - trailer.unsyncedBytes();
       syncedBytes = Math.max(syncedBytes, Math.max(0, synced));
     }
@@ -72,6 +74,11 @@ final class AofRemainder {
 
   boolean hasTrailer() {
     return syncedBytes >= 0;
+  }
+
+  /** True if a trailer begins before the end of the sector that holds the byte at that offset. */
+  boolean hasTrailerUpToSectorOf(long byteOffset) {
+    return firstTrailer / SECTOR_BYTES <= byteOffset / SECTOR_BYTES;
   }
 
   /** The longest prefix that a trailer reports as fsynced. */

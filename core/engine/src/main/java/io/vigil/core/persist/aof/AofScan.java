@@ -258,7 +258,11 @@ public final class AofScan {
     boolean endsAtZero = lastByte == 0;
     boolean sealed = mismatch || rest.hasTrailer();
     boolean foreign = irregular || (endsAtZero ? rest.nonZeroBytes() > failedAt : lastByte > 0);
-    if (mayBeGarbled() && rest.syncedBytes() <= verifiedBytes && isGarbled(sealed, foreign)) {
+    boolean garbled =
+        hasOneWriter
+            ? sealed || foreign || (hasSectorInValue && chained)
+            : sealed ? mayBeWholeSectors(rest, failedAt) : foreign;
+    if (garbled && mayBeGarbled() && rest.syncedBytes() <= verifiedBytes) {
       long good = sealed || hasOneWriter ? verifiedBytes : wholeBytes(rest);
       return verdict(Fault.GARBLED_TAIL, good, "no checksum holds after offset " + good);
     }
@@ -275,18 +279,12 @@ public final class AofScan {
   }
 
   /**
-   * Whether a power cut explains the failure. It replaces whole sectors, which breaks the framing
-   * unless they lie inside a value.
-   *
-   * @param sealed a trailer follows the last one that holds
-   * @param foreign the framing has bytes that no server writes
+   * Whether a power cut explains a failure that a trailer follows, which an edit or a flipped bit
+   * does not. Its garbage reaches the end of a sector, and breaks the framing unless a value holds
+   * it.
    */
-  private boolean isGarbled(boolean sealed, boolean foreign) {
-    if (hasOneWriter) {
-      return sealed || foreign || (hasSectorInValue && verifiedBytes > 0);
-    }
-    boolean mayBeEdit = mismatch && hasOwnTag && !irregular && !hasSectorInValue;
-    return sealed ? !mayBeEdit : foreign;
+  private boolean mayBeWholeSectors(AofRemainder rest, long failedAt) {
+    return mismatch ? !hasOwnTag || hasSectorInValue : !rest.hasTrailerUpToSectorOf(failedAt - 1);
   }
 
   /** Whole commands without a trailer may be writes that another server has acknowledged. */

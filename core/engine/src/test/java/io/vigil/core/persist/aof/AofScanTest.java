@@ -145,7 +145,17 @@ class AofScanTest {
     section(flush, 0);
     section(SET, 0);
     expect(asServer(file.replace(flush, "")), Fault.DAMAGE, first);
-    expect(asServer(overwrite(file, first, first + 20, 'z')), Fault.GARBLED_TAIL, first);
+  }
+
+  @ParameterizedTest
+  @ValueSource(chars = {'\0', 'z'})
+  void garbageReachesTheEndOfItsSector(char with) throws IOException {
+    int first = section(SET, 0);
+    for (int i = 0; i < 20; i++) {
+      section(SET, first);
+    }
+    expect(asServer(overwrite(file, first, 512, with)), Fault.GARBLED_TAIL, first);
+    expect(asServer(overwrite(file, first, first + 20, with)), Fault.DAMAGE, first);
   }
 
   @Test
@@ -202,7 +212,7 @@ class AofScanTest {
     expect(plain(overwrite(file + LONG_SET, 512, 1024, '\0') + "\0"), Fault.ZERO_TAIL, 512);
     expect(plain(overwrite(LONG_SET, 512, 1024, '\0') + "\0"), Fault.ZERO_TAIL, LONG_SET.length());
     section(SET, first);
-    expect(asServer(overwrite(file, first, first + 3, '\0')), Fault.GARBLED_TAIL, first);
+    expect(asVoter(overwrite(file, first, first + 3, '\0')), Fault.GARBLED_TAIL, first);
   }
 
   @Test

@@ -149,6 +149,7 @@ class LostFilesTest implements FileKeeper {
       seconds(6);
       backup.forEach(disk::put);
     } else {
+      seconds(3);
       disk.edit(INCREMENT, text -> backup.get(INCREMENT));
     }
     seconds(30);
