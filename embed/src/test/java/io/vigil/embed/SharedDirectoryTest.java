@@ -6,16 +6,25 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import redis.clients.jedis.Jedis;
 
 class SharedDirectoryTest {
   @Test
-  void serversWithTheSameFileNamesKeepSeparateAofs(@TempDir Path directory) {
+  void aSecondServerWithTheSameFileNamesKeepsNoAof(@TempDir Path directory) {
     try (VigilServer first = VigilServer.builder().directory(directory).start();
-        VigilServer second = VigilServer.builder().directory(directory).start()) {
-      Path files = directory.resolve("appendonlydir");
-      assertThat(files.resolve("appendonly.aof.manifest")).exists();
-      assertThat(files.resolve("port-" + first.port() + "-appendonly.aof.manifest")).doesNotExist();
-      assertThat(files.resolve("port-" + second.port() + "-appendonly.aof.manifest")).exists();
+        VigilServer second = VigilServer.builder().directory(directory).start();
+        Jedis one = new Jedis(first.host(), first.port());
+        Jedis other = new Jedis(second.host(), second.port())) {
+      assertThat(one.configGet("appendonly")).containsValue("yes");
+      assertThat(other.configGet("appendonly")).containsValue("no");
+      one.set("key", "first");
+      other.set("key", "second");
+      first.kill();
+      other.save();
+    }
+    try (VigilServer next = VigilServer.builder().directory(directory).start();
+        Jedis client = new Jedis(next.host(), next.port())) {
+      assertThat(client.get("key")).isEqualTo("first");
     }
   }
 

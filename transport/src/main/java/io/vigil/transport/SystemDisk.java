@@ -106,8 +106,7 @@ public final class SystemDisk implements Disk, Closeable {
       long modified = file.lastModifiedTime().to(TimeUnit.NANOSECONDS);
       return file.fileKey() == null
           ? FileStatus.UNKNOWN
-          : new FileStatus(
-              file.fileKey(), file.size(), modified, file.creationTime().to(TimeUnit.NANOSECONDS));
+          : new FileStatus(file.fileKey(), file.size(), modified);
     } catch (IOException e) {
       boolean missing = e instanceof NoSuchFileException;
       for (Path above = path(path).getParent();
@@ -227,6 +226,15 @@ public final class SystemDisk implements Disk, Closeable {
       throw new IOException(LOCKED + " node of this process", e);
     } catch (IOException e) {
       throw SystemErrors.about(path(path), e);
+    }
+  }
+
+  @Override
+  public void unlock(String path) throws IOException {
+    FileChannel channel = locked.remove(path(path));
+    if (channel != null) {
+      open.remove(channel);
+      channel.close();
     }
   }
 

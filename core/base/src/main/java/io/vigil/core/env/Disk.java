@@ -146,6 +146,9 @@ public interface Disk {
    */
   default void lock(String path) throws IOException {}
 
+  /** Undoes {@link #lock}, if this node has that lock. */
+  default void unlock(String path) throws IOException {}
+
   /** True if a Redis process holds its kind of lock on this file. */
   default boolean isLockedByRedis(String path) throws IOException {
     return false;

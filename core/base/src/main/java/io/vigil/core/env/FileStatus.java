@@ -5,7 +5,7 @@ package io.vigil.core.env;
  *
  * @param identity equal for the same file under any name, as an inode number is
  */
-public record FileStatus(Object identity, long size, long modifiedNanos, long createdNanos) {
+public record FileStatus(Object identity, long size, long modifiedNanos) {
   public static final FileStatus MISSING = new FileStatus("missing", -1, 0);
 
   /** The disk cannot tell, which is no evidence of a change. */
@@ -13,10 +13,5 @@ public record FileStatus(Object identity, long size, long modifiedNanos, long cr
 
   public boolean isPresent() {
     return size >= 0;
-  }
-
-  /** For a file whose creation time is unknown. */
-  public FileStatus(Object identity, long size, long modifiedNanos) {
-    this(identity, size, modifiedNanos, 0);
   }
 }

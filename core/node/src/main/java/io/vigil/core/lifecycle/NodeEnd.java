@@ -61,13 +61,13 @@ public record NodeEnd(
 
   @Override
   public boolean hasCompleteAof() {
-    appendOnlyFile.watch.beforeShutdown();
+    appendOnlyFile.watch.checkNow();
     return appendOnlyFile.isComplete() && appendOnlyFile.failure() == null;
   }
 
   @Override
   public boolean writesFirstAof() {
-    appendOnlyFile.watch.beforeShutdown();
+    appendOnlyFile.watch.checkNow();
     return appendOnlyFile.awaitsFirstBase();
   }
 
@@ -156,6 +156,7 @@ public record NodeEnd(
 
   @Override
   public void stopListening() {
+    appendOnlyFile.lock.release();
     closeListeners.run();
     scripting.blameRunningScript();
   }

@@ -577,6 +577,10 @@ public final class Node {
     return persistence;
   }
 
+  public AppendOnlyFile appendOnlyFile() {
+    return aof;
+  }
+
   public LoadState loading() {
     return loading;
   }

@@ -11,6 +11,7 @@ import io.vigil.core.node.Node;
 import io.vigil.core.node.NodeMode.BusDoor;
 import io.vigil.core.observe.DeploymentStatus;
 import io.vigil.core.observe.Exposition;
+import io.vigil.core.persist.load.DefaultAof;
 import io.vigil.core.persist.load.StaleFiles;
 import io.vigil.core.role.ServiceState;
 import java.util.List;
@@ -168,7 +169,8 @@ public final class ServedNode implements Served {
   @Override
   public void start(ShutdownSequence shutdown, Runnable ready) {
     node.shutdownSequence(shutdown);
-    staleFiles.remove();
+    DefaultAof.claim(env, from.registry().settings(), node.appendOnlyFile());
+    staleFiles.remove(!node.appendOnlyFile().lock.isDenied());
     Runnable announce =
         () -> {
           loadedMs = env.clock().monotonicMs();

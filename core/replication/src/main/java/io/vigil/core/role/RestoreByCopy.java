@@ -109,14 +109,14 @@ final class RestoreByCopy {
     return isHeld() && !settled && !node.lineage.restore().equals(RestoreId.NONE);
   }
 
-  /** After {@code cp -p} over it, the node's last save looks just as it does after chown. */
+  /** A backup of the node's last save has the same content, so it is not recognized as a copy. */
   void warnIfProvisional() {
     if (origin == Origin.OWN_FILES && !node.settings.appendOnly.get() && !node.data.isEmpty()) {
       node.log()
           .warning(
               "The RDB file counts as this node's own, so a replica with newer data can still"
-                  + " replace it. If you put it there as a backup, stop this node and copy it again"
-                  + " without preserving its modification time.");
+                  + " replace it."
+                  + CopiedFile.ADVICE);
     }
   }
 

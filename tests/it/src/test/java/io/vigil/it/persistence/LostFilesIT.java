@@ -1,7 +1,6 @@
 package io.vigil.it.persistence;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.vigil.it.Await;
 import io.vigil.it.Client;
@@ -63,51 +62,24 @@ class LostFilesIT {
   }
 
   @Test
-  void aCopyOfTheLastSaveIsNoticedButACopiedDirectoryIsNot() throws IOException {
-    String warning = "is not the file that this node last wrote";
-    start("--appendonly", "yes", "--save", "");
+  void noChangeOfTheFilesTimesRollsTheDataBack() throws IOException {
+    start();
     ask("SAVE");
-    start("--appendonly", "yes", "--save", "");
-    assertThat(server.output()).doesNotContain(warning);
-    stop();
-    shell("cp -a data before; cp before/dump.rdb data");
-    startWithAof();
-    assertThat(server.output()).contains(warning);
-    stop();
-    shell("rm -r data; cp -r before data");
-    startWithAof();
-    assertThat(server.output()).doesNotContain(warning);
-  }
-
-  @Test
-  void aReplacementWithTheOldTimeIsNoticedButChownAndAMovedDirectoryAreNot() throws IOException {
-    assumeTrue(shell("stat -c %W .").strip().matches("[1-9]\\d*"), "no creation times here");
-    String warning = "is not the file that this node last wrote";
-    start("--appendonly", "yes", "--save", "");
-    ask("SAVE");
-    stop();
-    shell("chown $(id -u) data/dump.rdb; ln data/dump.rdb link");
-    start("--appendonly", "yes", "--save", "");
-    assertThat(server.output()).doesNotContain(warning);
-    stop();
-    shell("cp -p data/dump.rdb backup; mv backup data/dump.rdb");
-    start("--appendonly", "yes", "--save", "");
-    assertThat(server.output()).contains(warning);
-    stop();
-    shell("mv data before; cp -a before data");
-    start("--appendonly", "yes", "--save", "");
-    assertThat(server.output()).doesNotContain(warning);
-  }
-
-  @Test
-  void aDirectoryThatIsCopiedOverAnEarlierCopyKeepsItsOwnFile() throws IOException {
-    shell("mkdir mirror; touch mirror/dump.rdb.saved; sleep 0.2");
-    start("--appendonly", "yes", "--save", "");
-    ask("SAVE");
-    stop();
-    shell("cp -a data/. mirror; mv data before; mv mirror data");
-    start("--appendonly", "yes", "--save", "");
-    assertThat(server.output()).doesNotContain("is not the file that this node last wrote");
+    int keys = 0;
+    for (String act :
+        List.of(
+            "touch data/dump.rdb",
+            "cp data/dump.rdb backup; cp backup data/dump.rdb",
+            "cp -p data/dump.rdb backup; mv backup data/dump.rdb",
+            "touch -d 2001-01-01 $aof/*",
+            "mv data before; cp -r before data")) {
+      write("key" + keys++);
+      stop();
+      shell(act);
+      start();
+      assertThat(ask("DBSIZE")).as(act).isEqualTo("" + keys);
+      assertThat(server.output()).contains("and not dump.rdb");
+    }
   }
 
   @Test
@@ -147,7 +119,7 @@ class LostFilesIT {
   }
 
   @Test
-  void aShutdownReplacesDeletedFilesButLeavesABackupInPlace() throws IOException {
+  void aShutdownReplacesDeletedFilesAndSetsABackupAside() throws IOException {
     startWithAof();
     write("old");
     shell("cp -r $aof backup");
@@ -159,7 +131,8 @@ class LostFilesIT {
     shell("rm -r $aof; mv backup $aof; kill " + server.pid());
     assertThat(server.awaitExit()).isZero();
     startWithAof();
-    assertThat(ask("DBSIZE")).isEqualTo("1");
+    assertThat(ask("DBSIZE")).isEqualTo("2");
+    assertThat(shell("cat data/vigil-replaced-*/*.incr.aof")).contains("old");
   }
 
   @Test

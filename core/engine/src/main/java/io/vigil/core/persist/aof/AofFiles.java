@@ -1,6 +1,7 @@
 package io.vigil.core.persist.aof;
 
 import io.vigil.core.base.Latin1;
+import io.vigil.core.base.Sequences;
 import io.vigil.core.env.Disk;
 import io.vigil.core.env.Disk.DiskFile;
 import io.vigil.core.env.Log;
@@ -255,14 +256,30 @@ public final class AofFiles {
   }
 
   /** Deletes all files. The manifest goes first, so none is loaded alone. */
-  void deleteAll() throws IOException {
-    deleteRecord();
+  void deleteAll(AofRecord unfinished) throws IOException {
     if (disk.exists(manifestPath())) {
+      writeRecord(unfinished);
       disk.delete(manifestPath());
       disk.syncDirectory(directory);
     }
     for (Segment segment : find()) {
       disk.delete(path(segment.name()));
+    }
+    deleteRecord();
+  }
+
+  /** True if bytes follow the last file's last checksum, as after another server's writes. */
+  public boolean hasUncheckedEnd(Manifest manifest) throws IOException {
+    if (manifest.increments().isEmpty() || !exists(Sequences.last(manifest.increments()))) {
+      return false;
+    }
+    try (DiskFile file = open(Sequences.last(manifest.increments()))) {
+      byte[] end = new byte[(int) Math.min(file.size(), Trailer.MAX_BYTES)];
+      file.seek(file.size() - end.length);
+      file.readFully(end, 0, end.length);
+      String text = new String(end, StandardCharsets.ISO_8859_1);
+      byte[] line = Latin1.bytes(text.substring(Math.max(0, text.lastIndexOf('#'))));
+      return end.length > 0 && Trailer.parse(line, line.length) == null;
     }
   }
 

@@ -1,6 +1,7 @@
 package io.vigil.core.persist.aof;
 
 import io.vigil.core.base.Latin1;
+import io.vigil.core.base.Sequences;
 import io.vigil.core.env.Disk.DiskFile;
 import io.vigil.core.persist.aof.Manifest.Kind;
 import io.vigil.core.persist.aof.Manifest.Segment;
@@ -21,7 +22,7 @@ import java.util.zip.CRC32C;
  * the AOF another base, to which it does not apply.
  *
  * @param owner identifies the {@code dbfilename} of the server that wrote the AOF
- * @param base the sequence number of the base, or 0 if there is none
+ * @param base the sequence number of the base, or 0 if there is none; -1 while there is no manifest
  * @param rdb the digest of an RDB file that is not newer than the AOF, or {@link #NO_RDB}
  * @param stoppedBytes the length of all files when the server went on without them, or -1
  * @param proofs empty for an AOF without a base, which no server has begun
@@ -30,6 +31,9 @@ public record AofRecord(
     String owner, long base, String rdb, long stoppedBytes, List<Proof> proofs) {
   public static final String NO_RDB = "none";
   public static final AofRecord NONE = new AofRecord("", -1, "", -1, List.of());
+
+  /** In place of a digest, for an AOF that a start has given up for an RDB file. */
+  static final String OUTDATED = "outdated";
 
   /** All that is claimed of a file whose end a crash may tear. */
   static final long NOT_EMPTY = 1;
@@ -102,7 +106,8 @@ public record AofRecord(
 
   /** {@link #NONE} for a damaged text, which is no evidence against the other files. */
   static AofRecord parse(String text) {
-    List<String> lines = text.lines().toList();
+    // A crash during an overwrite can leave the end of a longer record behind the checksum.
+    List<String> lines = text.lines().takeWhile(line -> !line.startsWith("crc ")).toList();
     Matcher head = HEAD.matcher(lines.isEmpty() ? "" : lines.get(0));
     if (!head.matches()) {
       return NONE;
@@ -127,7 +132,7 @@ public record AofRecord(
             head.group(3),
             Long.parseLong(head.group(4)),
             List.copyOf(proofs));
-    return read.text().equals(text) ? read : NONE;
+    return text.startsWith(read.text()) ? read : NONE;
   }
 
   String text() {
@@ -144,6 +149,32 @@ public record AofRecord(
   public AofRecord about(Manifest manifest) {
     boolean applies = base == baseOf(manifest) && !manifest.toLoad().isEmpty();
     return applies && !manifest.isSealed() ? this : NONE;
+  }
+
+  /** Says that the files are no AOF without a manifest, so that a start may delete them. */
+  static AofRecord unfinished(String owner, String rdb) {
+    return new AofRecord(owner, -1, rdb, -1, List.of());
+  }
+
+  public boolean isUnfinished() {
+    return base < 0 && !equals(NONE);
+  }
+
+  /** True if the AOF has been begun or rewritten since this record. */
+  public boolean precedes(Manifest manifest) {
+    return !equals(NONE) && base < baseOf(manifest) && !manifest.isSealed();
+  }
+
+  public boolean isOutdated() {
+    return rdb.equals(OUTDATED);
+  }
+
+  /** True if the server closed the AOF when its files had this length. */
+  public boolean endsAt(long bytes) {
+    return stoppedBytes == bytes
+        || (!proofs.isEmpty()
+            && Sequences.last(proofs).bytes > NOT_EMPTY
+            && proofs.stream().mapToLong(Proof::bytes).sum() == bytes);
   }
 
   /** Identifies the base; empty if that is unknown. */

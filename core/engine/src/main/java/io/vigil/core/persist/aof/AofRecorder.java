@@ -1,7 +1,10 @@
 package io.vigil.core.persist.aof;
 
+import io.vigil.core.base.Sequences;
 import io.vigil.core.config.Settings;
+import io.vigil.core.env.Disk.DiskFile;
 import io.vigil.core.env.Env;
+import io.vigil.core.env.Offload.FileJob;
 import io.vigil.core.persist.aof.AofRecord.Proof;
 import io.vigil.core.persist.aof.Manifest.Kind;
 import io.vigil.core.persist.aof.Manifest.Segment;
@@ -21,9 +24,6 @@ import java.util.concurrent.Callable;
  * <p>A failure is only logged: the record that is left claims less, but nothing false.
  */
 public final class AofRecorder {
-  /** In place of a digest, for an AOF that is older than any RDB file. */
-  private static final String NO_SUCH_RDB = "outdated";
-
   private final Env env;
   private final Persistence persistence;
   private final AppendOnlyFile aof;
@@ -41,6 +41,9 @@ public final class AofRecorder {
 
   /** The base of a default AOF that lacks what a DEBUG command has done; null if there is none. */
   private Segment bypassedBase;
+
+  /** True if this run has turned the AOF off, and has not written another since. */
+  private boolean turnedOff;
 
   private int jobs;
 
@@ -111,6 +114,7 @@ public final class AofRecorder {
     if (aof.isEnabled()) {
       awaitJobs();
       aof.turnOff();
+      turnedOff = true;
       stopped(wasComplete ? null : known.rdb());
     }
   }
@@ -122,7 +126,7 @@ public final class AofRecorder {
    */
   public void startedWithout(AofRecord stored, boolean newest) {
     known = stored;
-    stopped(newest ? null : NO_SUCH_RDB);
+    stopped(newest ? null : AofRecord.OUTDATED);
   }
 
   /** A full sync has replaced the data. Until the next base, its RDB file is the newest. */
@@ -134,6 +138,7 @@ public final class AofRecorder {
 
   /** A rewrite has ended. While the AOF is off, its result is like one more snapshot. */
   void rewritten() {
+    turnedOff = false;
     if (aof.isEnabled()) {
       update();
     } else {
@@ -144,7 +149,8 @@ public final class AofRecorder {
   /** {@code older} is the digest of an RDB file that is not newer; null for the present one. */
   private void stopped(String older) {
     Manifest manifest = aof.manifest();
-    if (manifest.toLoad().isEmpty() || settings().vigilGroup.isSet()) {
+    boolean isGroupLog = settings().vigilGroup.isSet() && !AofRecord.OUTDATED.equals(older);
+    if (manifest.toLoad().isEmpty() || isGroupLog) {
       return;
     }
     awaitJobs();
@@ -156,7 +162,7 @@ public final class AofRecorder {
               new AofRecord(
                   owner,
                   AofRecord.baseOf(manifest),
-                  older == null ? digestOfRdb(saves) : older.isEmpty() ? NO_SUCH_RDB : older,
+                  older == null ? digestOfRdb(saves) : older.isEmpty() ? AofRecord.NO_RDB : older,
                   aof.files().size(manifest),
                   older == null && own.proofs().isEmpty()
                       ? proofs(manifest, own, 0, -1)
@@ -208,9 +214,58 @@ public final class AofRecorder {
     };
   }
 
-  private static String digestOfRdb(SaveRecord saves) throws IOException {
+  /** The record must not name a file that somebody has copied into place while the node ran. */
+  private String digestOfRdb(SaveRecord saves) throws IOException {
     FileStamp rdb = saves.stamp();
-    return rdb == null ? AofRecord.NO_RDB : rdb.digest();
+    if (rdb == null) {
+      return AofRecord.NO_RDB;
+    }
+    List<SaveRecord.Entry> saved = saves.read();
+    boolean isKnown =
+        saved == null
+            || saved.stream().anyMatch(each -> each.digest().equals(rdb.digest()))
+            || aof.files().readRecord().rdb().equals(rdb.digest());
+    return isKnown ? rdb.digest() : AofRecord.NO_RDB;
+  }
+
+  /**
+   * The job that must precede the first base. The base gets its name before the manifest, and a
+   * start must tell a crash in between from a manifest that has been lost.
+   */
+  FileJob beginning() {
+    SaveRecord saves = persistence.saveRecord();
+    return () -> {
+      FileStamp rdb = saves.stamp();
+      aof.files()
+          .writeRecord(AofRecord.unfinished(owner, rdb == null ? AofRecord.NO_RDB : rdb.digest()));
+    };
+  }
+
+  /** The job that deletes all files of the AOF. */
+  FileJob deletion() {
+    return () -> aof.files().deleteAll(AofRecord.unfinished(owner, AofRecord.NO_RDB));
+  }
+
+  /**
+   * Call before a save begins, and run the job before its file is put in place. It fsyncs a default
+   * AOF, so that a power cut cannot leave that shorter than the RDB file says.
+   */
+  public Runnable syncForSave() {
+    if (!Persistence.hasDefaultAof(settings()) || !aof.isComplete()) {
+      return () -> {};
+    }
+    if (aof.mayRewrite()) {
+      writer.write(false);
+    }
+    String path = aof.files().path(Sequences.last(aof.manifest().increments()).name());
+    return () -> {
+      try (DiskFile file = env.disk().update(path)) {
+        file.sync();
+      } catch (IOException e) {
+        // The save goes on, since its file may then be the only one with all writes.
+        env.log().notice("Cannot fsync the AOF before a save: " + e.getMessage());
+      }
+    };
   }
 
   /** A base keeps its first proof, so that a later change of the file is not recorded as right. */
@@ -238,15 +293,11 @@ public final class AofRecorder {
 
   /** What an RDB file that begins now says of the AOF. */
   public AofRelation relation() {
-    if (!aof.isEnabled()) {
+    if (!aof.isEnabled() && !turnedOff) {
       return AofRelation.OFF;
     }
-    // Files that somebody has put in place are meant for the next start, if the user relies on
-    // them.
-    boolean goesOn =
-        aof.isComplete() || (aof.watch.isPostponing() && !Persistence.hasDefaultAof(settings()));
     boolean bypassed = bypassedBase != null && bypassedBase.equals(aof.manifest().base());
-    return goesOn && !bypassed
+    return aof.isComplete() && !bypassed
         ? AofRelation.beside(known.baseId(), aof.currentBytes() + (writer.isWritten() ? 0 : 1))
         : AofRelation.aheadOf(known.baseId());
   }

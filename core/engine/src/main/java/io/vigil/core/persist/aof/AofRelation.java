@@ -17,13 +17,27 @@ public record AofRelation(String text) {
     return new AofRelation(BESIDE + baseId + ":" + bytes);
   }
 
-  /** The AOF with that base lacked some of the data, and its successor was incomplete. */
+  /** The AOF with that base lacked some of the data, and no other had replaced it yet. */
   public static AofRelation aheadOf(String baseId) {
     return new AofRelation(AHEAD + baseId);
   }
 
   public boolean isBesideAny() {
     return text.startsWith(BESIDE);
+  }
+
+  public boolean isAheadOfAny() {
+    return text.startsWith(AHEAD);
+  }
+
+  /**
+   * False if this save shows that the server kept another AOF, or a longer one than {@code bytes}.
+   * A save just after a start may not know its AOF's base yet.
+   */
+  public boolean fits(AofRecord aof, long bytes) {
+    return isAheadOf(aof)
+        || text.startsWith(BESIDE + ":")
+        || (isBeside(aof) && bytesOf(aof) <= bytes);
   }
 
   public boolean isBeside(AofRecord aof) {

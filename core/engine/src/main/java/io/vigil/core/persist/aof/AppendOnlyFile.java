@@ -69,6 +69,7 @@ public final class AppendOnlyFile {
   private final DirectoryChanges changes;
   public final AofWatch watch;
   public final AofRecorder recorder;
+  public final AofLock lock;
   private Manifest manifest = Manifest.EMPTY;
   private State state = State.OFF;
   private Runnable synced = () -> {};
@@ -122,11 +123,13 @@ public final class AppendOnlyFile {
     this.propagation = propagation;
     this.writer = new SegmentWriter(env, observed, new WriterOwner(stream));
     this.changes = new DirectoryChanges(env, writer);
-    this.watch = new AofWatch(env, observed, this, writer, persistence);
+    this.watch = new AofWatch(env, observed, this, writer);
     this.recorder = new AofRecorder(env, persistence, this, writer);
     this.limit = new RewriteLimit(env.log());
     this.files =
         new AofFiles(env.disk(), settings.appendDirname.get(), settings.appendFilename.get());
+    this.lock = new AofLock(env, files.fileName());
+    persistence.beforeSave(recorder::syncForSave);
   }
 
   /** Runs {@code action} each time more is known to be on the device, or never will be. */
@@ -177,7 +180,9 @@ public final class AppendOnlyFile {
     Manifest next = loaded;
     long bytes = totalBytes;
     if (next.toLoad().isEmpty()) {
-      files.deleteRecord();
+      if (next.history().isEmpty()) {
+        recorder.beginning().run();
+      }
       boolean dataFile = settings.aofUseRdbPreamble.get();
       next = next.withNextBase(files.fileName(), dataFile);
       String name = next.base().name();
@@ -219,7 +224,7 @@ public final class AppendOnlyFile {
    */
   public boolean finish(boolean force) {
     changes.await();
-    watch.beforeShutdown();
+    watch.checkNow();
     if (state == State.OFF) {
       return true;
     }
@@ -287,7 +292,6 @@ public final class AppendOnlyFile {
       cancelRewrite();
     }
     stopRecording();
-    watch.turnedOff();
     state = State.OFF;
     abandonedFor = null;
     scheduled = false;
@@ -299,7 +303,7 @@ public final class AppendOnlyFile {
   public void deleteFiles(Consumer<Exception> then) {
     recorder.awaitJobsUnlessInBackground();
     changes.run(
-        files::deleteAll,
+        recorder.deletion(),
         failure -> {
           manifest = disk().exists(files.manifestPath()) ? manifest : Manifest.EMPTY;
           recorder.reset();
@@ -338,7 +342,7 @@ public final class AppendOnlyFile {
     manifest = watch.withFreeBaseName(manifest, true);
     String name = manifest.withNextBase(files.fileName(), true).base().name();
     try {
-      disk().createUnsyncedDirectory(files.directory());
+      prepareDirectory();
       openIncrement();
     } catch (IOException e) {
       log().warning("Cannot use the received RDB file as the AOF's base: " + e.getMessage());
@@ -394,7 +398,6 @@ public final class AppendOnlyFile {
 
   /** Before anybody hears of a change it is in the file. */
   public void beforeOutput() {
-    watch.beforeWrite();
     writer.write(false);
   }
 
@@ -491,9 +494,9 @@ public final class AppendOnlyFile {
    * @return false when that cannot begin; the reason is in the log
    */
   public boolean startRewrite() {
-    watch.beforeRewrite();
+    watch.checkNow();
     try {
-      disk().createUnsyncedDirectory(files.directory());
+      prepareDirectory();
       if (state != State.OFF) {
         openIncrement();
       }
@@ -517,6 +520,14 @@ public final class AppendOnlyFile {
         });
     log().notice("Background append only file rewriting started by pid " + Log.NO_CHILD_PID);
     return true;
+  }
+
+  private void prepareDirectory() throws IOException {
+    lock.requireNotDenied();
+    disk().createUnsyncedDirectory(files.directory());
+    if (manifest.toLoad().isEmpty()) {
+      env.offloadOrWarn(Persistence.LANE, "Cannot begin the AOF's record", recorder.beginning());
+    }
   }
 
   /** Commands take two copies of an element to write and to load, and only one is sure to fit. */
@@ -693,13 +704,11 @@ public final class AppendOnlyFile {
         (from == State.WAITING ? based.withNextIncrement(files.fileName()) : based)
             .withIncrementsReplaced(from == State.OFF ? 0 : 1);
     FileJob setAside = watch.settingAside(next.base());
-    boolean isFirst = manifest.toLoad().isEmpty();
+    FileJob begin = manifest.toLoad().isEmpty() ? recorder.beginning() : () -> {};
     FileJob install =
         () -> {
           setAside.run();
-          if (isFirst) {
-            files.deleteRecord();
-          }
+          begin.run();
           if (from != State.ON) {
             disk().syncDirectory("."); // The AOF's directory may be new.
           }
@@ -760,10 +769,7 @@ public final class AppendOnlyFile {
   /** Deletes what rewrites have replaced, unless {@code aof-disable-auto-gc} keeps it. */
   public void deleteHistory() {
     List<Segment> history = manifest.history();
-    if (history.isEmpty()
-        || settings.aofDisableAutoGc.get()
-        || changes.arePending()
-        || watch.isPostponing()) {
+    if (history.isEmpty() || settings.aofDisableAutoGc.get() || changes.arePending()) {
       return;
     }
     for (Segment segment : history) {
@@ -919,7 +925,7 @@ public final class AppendOnlyFile {
 
   /** True if the files have a base and take effects. */
   public boolean isComplete() {
-    return state == State.ON && !watch.isPostponing();
+    return state == State.ON;
   }
 
   public FsyncLatency fsyncLatency() {

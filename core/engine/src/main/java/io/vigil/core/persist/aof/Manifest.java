@@ -139,6 +139,13 @@ public record Manifest(Segment base, List<Segment> history, List<Segment> increm
         increments.stream().map(each -> each.withSeal(null)).toList());
   }
 
+  /** The same files as history, which the next base replaces in one step. */
+  public Manifest retired() {
+    List<Segment> all = new ArrayList<>(history);
+    toLoad().forEach(each -> all.add(each.asHistory()));
+    return new Manifest(null, List.copyOf(all), List.of());
+  }
+
   /** Reads a line; pairs of words that are not known are those of a later version. */
   private static Segment segment(String line) {
     // Releases up to 0.6.0 did not quote a name with an apostrophe.

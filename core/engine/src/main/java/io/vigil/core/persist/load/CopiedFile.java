@@ -5,7 +5,7 @@ import io.vigil.core.env.Env;
 import io.vigil.core.persist.aof.AofRecord;
 import io.vigil.core.persist.aof.AofRelation;
 import io.vigil.core.persist.load.DataLoader.Origin;
-import io.vigil.core.persist.load.FileOrder.Placement;
+import io.vigil.core.persist.load.FileOrder.Source;
 import io.vigil.core.persist.store.FileStamp;
 import io.vigil.core.persist.store.SaveRecord;
 import io.vigil.core.persist.store.SaveRecord.Entry;
@@ -23,12 +23,7 @@ public final class CopiedFile {
       " To restore the file, run 'vigil backup restore --from FILE -h HOST -p PORT' against the"
           + " running deployment. If that cannot start, use preload-file.";
 
-  static final String BESIDE_AOF =
-      "The node loads its AOF instead, and its next save overwrites the file.";
   static final String ON_VOTER = "It does not replace the data that other nodes of the group have.";
-  private static final String AFTER_HAND_OVER =
-      " was written again, but is the file that this node saved at its hand-over. Its successor's"
-          + " data will replace it.";
   private static final String ON_REPLICA =
       "This node is a replica, so its primary's data will replace the file.";
 
@@ -40,7 +35,7 @@ public final class CopiedFile {
   private FileSource source = FileSource.OWN;
   private FileStamp stamp;
   private Entry known;
-  private Placement placement = Placement.SAVED;
+  private List<Entry> recorded = List.of();
 
   /** The deployment to which this node's own saves belong, if the record names one. */
   private List<String> groups = List.of();
@@ -52,77 +47,71 @@ public final class CopiedFile {
     this.managed = managed;
   }
 
-  /** Call before the load. {@code handedOverMs} is 0 unless the last run ended in a hand-over. */
-  void examine(boolean isVoter, long handedOverMs) {
+  /** Call before the load. It changes no file. */
+  void examine(boolean isVoter) {
     usedDirectory = managed || isVoter || record.exists();
     try {
       stamp = record.stamp();
       if (stamp == null) {
         return;
       }
-      List<Entry> recorded = record.read();
-      unrecorded = recorded == null;
-      if (recorded != null && recorded.isEmpty()) {
-        // No file from before the record began can be this node's first save.
-        recorded = List.of(new Entry("", record.modifiedMs(record.path()) / 1000, "", null, 0));
-      }
-      if (recorded != null) {
-        groups = recorded.stream().map(Entry::group).filter(id -> !id.isEmpty()).toList();
-      }
-      source = FileSource.of(stamp, recorded, usedDirectory);
-      known = FileSource.find(stamp, recorded);
-      if (known == null && isCopy() && !unrecorded) {
-        placement = Placement.COPIED;
-      }
-      if (known != null && isRewritten(known, record.writtenMs(record.rdbPath()))) {
-        if (FileSource.isFinalSave(record.modifiedMs(record.path()), handedOverMs)) {
-          env.log().warning(record.rdbPath() + AFTER_HAND_OVER + ADVICE);
-        } else {
-          boolean written = isRewritten(known, record.modifiedMs(record.rdbPath()));
-          placement = written ? Placement.COPIED : Placement.MOVED;
-          source = FileSource.COPY;
-          known = null;
-        }
-      }
-      if (!isCopy() && (known == null || recorded.size() > 1)) {
-        note(null);
-      }
+      List<Entry> entries = record.read();
+      unrecorded = entries == null;
+      recorded = unrecorded ? List.of() : entries;
+      groups = recorded.stream().map(Entry::group).filter(id -> !id.isEmpty()).toList();
+      source = FileSource.of(stamp, entries, usedDirectory);
+      known = FileSource.find(stamp, entries);
     } catch (IOException e) {
       env.log().notice("Cannot use " + record.path() + ": " + e.getMessage());
     }
   }
 
-  private boolean isRewritten(Entry entry, long fileMs) {
-    return FileSource.isRewritten(entry.recordedMs(), record.modifiedMs(record.path()), fileMs);
-  }
-
   /**
-   * A file that was put in place together with its own AOF is no restore by itself, since that AOF
-   * has its data and the writes after them. It then counts as this node's save.
-   *
-   * @param base the path of the AOF's first file
+   * Records a file that is no copy as the node's own. That changes {@link #source()} for later
+   * starts, so call it only once this start has chosen a file.
    */
-  void adoptIfCopiedWith(AofRecord aof, String base) throws IOException {
-    if (placement == Placement.SAVED || !new AofRelation(stamp.aof()).isBeside(aof)) {
-      return;
-    }
-    List<Entry> recorded = record.read();
-    long recordMs = record.modifiedMs(record.path());
-    long recordedMs = recorded.isEmpty() ? recordMs : Sequences.last(recorded).recordedMs();
-    long baseMs = record.writtenMs(base);
-    // The original base was complete before the save began.
-    boolean isCopy = baseMs / 1000 > stamp.seconds();
-    if (isCopy && baseMs > recordMs && FileSource.isInPlace(recordedMs, recordMs)) {
-      env.log().notice(record.rdbPath() + " was put in place together with its AOF.");
-      source = FileSource.OWN;
-      placement = Placement.SAVED;
+  void settle() {
+    if (stamp != null && !isCopy() && !recorded.equals(List.of(Entry.of(stamp, null)))) {
       note(null);
     }
   }
 
-  /** A copy counts only with evidence, and only at the first start that loads it. */
-  Placement placement() {
-    return placement;
+  /**
+   * A file that was put in place together with its own AOF is no restore by itself, since that AOF
+   * has its data and the writes after them. It shows in an AOF that the last save does not fit.
+   */
+  void adoptIfCopiedWith(AofRecord aof, long aofBytes) {
+    boolean belongs =
+        source() == Source.COPY
+            && aof.stoppedBytes() < 0
+            && (new AofRelation(stamp.aof()).isBeside(aof) || aof.rdb().equals(stamp.digest()));
+    if (belongs
+        && recorded.stream()
+            .noneMatch(
+                last ->
+                    last.isFromEarlierRelease()
+                        || new AofRelation(last.aof()).fits(aof, aofBytes))) {
+      env.log().notice(record.rdbPath() + " was put in place together with its AOF.");
+      treatAsOwn();
+    }
+  }
+
+  /** The file counts as no copy from now on. */
+  void treatAsOwn() {
+    source = FileSource.OWN;
+  }
+
+  /** A copy counts only with evidence, and only until a start has loaded it. */
+  Source source() {
+    if (known != null) {
+      return known.isFromEarlierRelease() ? Source.UNCLEAR : Source.OWN;
+    }
+    return isCopy() && !unrecorded ? Source.COPY : Source.UNCLEAR;
+  }
+
+  /** When the node's last save began, by that file's content; 0 if there was none. */
+  long lastSaveSeconds() {
+    return recorded.isEmpty() ? 0 : Sequences.last(recorded).seconds();
   }
 
   /** As at the first start after an upgrade, since releases up to 0.6.0 kept no record. */
@@ -164,7 +153,7 @@ public final class CopiedFile {
     }
   }
 
-  private String subject() {
+  String subject() {
     return record.rdbPath() + " is not the file that this node last wrote. ";
   }
 
@@ -211,11 +200,8 @@ public final class CopiedFile {
   }
 
   private void note(RestoreId copy) {
-    // A file with another machine's later time would look rewritten at every start.
-    long nowMs = env.clock().wallMs();
-    boolean fromFuture = record.modifiedMs(record.rdbPath()) > nowMs;
     try {
-      record.write(Entry.of(stamp, copy, fromFuture ? 0 : nowMs));
+      record.write(Entry.of(stamp, copy));
     } catch (IOException e) {
       env.log().notice("Cannot write " + record.path() + ": " + e.getMessage());
     }

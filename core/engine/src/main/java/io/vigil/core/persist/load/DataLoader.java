@@ -113,12 +113,12 @@ public final class DataLoader {
             ready.run();
           }
         };
-    RestoreRecord.HandOver handOver = record.handOver();
+    long successorEpoch = record.successorEpoch();
     if (settings.preloadFile.get().isEmpty()) {
       record.started(); // Before any client is forwarded, since it may fsync.
 
       loading.ownFiles(true);
-      loadDirectory(isReplica, handOver, owner, done);
+      loadDirectory(isReplica, successorEpoch, owner, done);
     } else {
       new Restore(env, settings, persistence, aof, loading, this)
           .start(
@@ -149,18 +149,15 @@ public final class DataLoader {
 
   /** Loads the files in the data directory, whoever has put them there. */
   void loadDirectory(
-      boolean isReplica,
-      RestoreRecord.HandOver handOver,
-      Owner owner,
-      BiConsumer<Position, Origin> done) {
+      boolean isReplica, long successorEpoch, Owner owner, BiConsumer<Position, Origin> done) {
     boolean managed = settings.clusterEnabled.get() || damaged.wasManaged();
     CopiedFile file = new CopiedFile(env, persistence.saveRecord(), managed);
-    file.examine(owner.isVoter(), handOver.endedMs());
-    FileOrder order = settings.vigilGroup.isSet() ? FileOrder.AOF : choose(file, owner);
-    if (order == FileOrder.UNKNOWN) {
+    file.examine(owner.isVoter());
+    FileOrder order = choose(file, isReplica, owner);
+    if (order == null) {
       return;
     }
-    boolean usesRdb = order == FileOrder.RDB;
+    boolean usesRdb = order.loadsRdb() && !settings.vigilGroup.isSet();
     boolean plain = usesRdb && !owner.isVoter();
     persistence.state().fileMayBeForeign = plain && file.mayBeForeign();
     boolean restores = plain && (isReplica ? file.isCopy() : file.mayMeetSafeguards());
@@ -169,11 +166,11 @@ public final class DataLoader {
     }
     Consumer<Position> loaded =
         position -> {
-          if (!settings.vigilGroup.isSet() && !retireOther(usesRdb, owner.isVoter())) {
+          if (!settings.vigilGroup.isSet() && !retireOther(order, file, owner.isVoter())) {
             return;
           }
           if (restores) {
-            file.loaded(position, isReplica, handOver.successorEpoch(), done);
+            file.loaded(position, isReplica, successorEpoch, done);
           } else if (plain) {
             persistence.state().fileWasCopied = file.isCopy();
             file.adopt();
@@ -187,11 +184,12 @@ public final class DataLoader {
           }
         };
     DataFileLoad.Owner rdbOwner =
-        loadOwner(owner, !restores, loaded, () -> loadDirectory(isReplica, handOver, owner, done));
+        loadOwner(
+            owner, !restores, loaded, () -> loadDirectory(isReplica, successorEpoch, owner, done));
     if (settings.vigilGroup.isSet()) {
-      new GroupFiles(env, settings, aof, this, file, owner).load(isReplica, rdbOwner, loaded);
+      new GroupFiles(env, settings, this, file, owner).load(order, isReplica, rdbOwner, loaded);
     } else if (!usesRdb) {
-      loadAof(file, loaded, rdbOwner);
+      loadAof(loaded, rdbOwner);
     } else if (settings.appendOnly.get() || appendOnly().findFiles(rdbOwner)) {
       loadRdb(settings.dbFilename.get(), isReplica, rdbOwner);
     }
@@ -225,28 +223,25 @@ public final class DataLoader {
     };
   }
 
-  /** {@link FileOrder#UNKNOWN} if the node has stopped. */
-  private FileOrder choose(CopiedFile file, Owner owner) {
+  /** Null if the node has stopped. */
+  private FileOrder choose(CopiedFile file, boolean isReplica, Owner owner) {
     try {
-      FileOrder order = dataFiles().choose(file, owner.isVoter());
-      if (order == FileOrder.UNKNOWN) {
-        stop(dataFiles().remedyForUnknownOrder());
-      } else if (order == FileOrder.RDB && settings.appendOnly.get() && dataFiles().hasAof()) {
-        String rdb = settings.dbFilename.get();
-        String why = file.isCopy() ? " was put in place" : " is newer than the AOF";
-        env.log().warning(rdb + why + ", and is loaded. To load the AOF instead, move it away.");
+      dataFiles().removeUnfinishedAof();
+      if (settings.vigilGroup.isSet()) {
+        return new GroupFiles(env, settings, this, file, owner).choose(isReplica);
       }
-      return order;
+      FileOrder order = dataFiles().choose(file, FileOrder.Membership.NONE, owner.isVoter());
+      if (order != FileOrder.UNKNOWN) {
+        return order;
+      }
+      stop(dataFiles().remedyForUnknownOrder());
     } catch (IOException e) {
       stop("Fatal error: can't read the data directory: " + e.getMessage());
-      return FileOrder.UNKNOWN;
     }
+    return null;
   }
 
-  private void loadAof(CopiedFile file, Consumer<Position> loaded, DamageHandler damage) {
-    if (file.placement() != FileOrder.Placement.SAVED) {
-      file.warn(CopiedFile.BESIDE_AOF);
-    }
+  private void loadAof(Consumer<Position> loaded, DamageHandler damage) {
     if (settings.appendOnly.get()) {
       appendOnly().run(loaded, damage);
       return;
@@ -259,18 +254,18 @@ public final class DataLoader {
   }
 
   /** Keeps the next start from going back to an older AOF; false if the node has stopped. */
-  private boolean retireOther(boolean loadedRdb, boolean isVoter) {
+  private boolean retireOther(FileOrder order, CopiedFile file, boolean isVoter) {
     if (!settings.appendOnly.get()) {
-      dataFiles().goOnWithoutAof(!loadedRdb);
-    } else if (loadedRdb) {
+      dataFiles().goOnWithoutAof(!order.loadsRdb());
+    } else if (order.loadsRdb()) {
       try {
-        dataFiles().setAofAside();
+        dataFiles().giveUpAof(order);
       } catch (IOException e) {
         return DefaultAof.survives(e, env, settings, aof);
       }
-      return !isVoter || beginAof(); // A voter relies on its AOF as soon as it has its data.
     }
-    return true;
+    file.settle();
+    return !isVoter || beginAof(); // A voter relies on its AOF as soon as it has its data.
   }
 
   private void stop(String reason) {

@@ -12,8 +12,6 @@ enum FileSource {
   /** A file from Redis or an earlier release in an unused directory: a copy or an upgrade. */
   UNKNOWN;
 
-  private static final long RECORDING_MS = 2_000;
-
   /**
    * @param recorded null if there is no usable record
    * @param usedDirectory whether other files show that a node has run here
@@ -30,28 +28,6 @@ enum FileSource {
       return known.copy() == null ? OWN : COPY;
     }
     return COPY;
-  }
-
-  /**
-   * True if a file with the recorded content was written again, while the record stayed as it was.
-   * Copying the whole directory changes both modification times, or neither.
-   */
-  static boolean isRewritten(long recordedMs, long recordModifiedMs, long fileModifiedMs) {
-    long lagMs = Math.abs(recordModifiedMs - recordedMs);
-    return isInPlace(recordedMs, recordModifiedMs) && fileModifiedMs - recordModifiedMs > lagMs;
-  }
-
-  /** True if the record is as its node wrote it, and no later copy. */
-  static boolean isInPlace(long recordedMs, long recordModifiedMs) {
-    return recordedMs > 0 && Math.abs(recordModifiedMs - recordedMs) < RECORDING_MS;
-  }
-
-  /**
-   * True if the last save was part of a shutdown with a hand-over. Such a file is no backup, since
-   * it lacks only the successor's writes.
-   */
-  static boolean isFinalSave(long recordModifiedMs, long handedOverMs) {
-    return handedOverMs > 0 && handedOverMs - recordModifiedMs < RECORDING_MS;
   }
 
   static Entry find(FileStamp file, List<Entry> recorded) {

@@ -3,7 +3,7 @@ package io.vigil.core.persist.load;
 import io.vigil.core.config.Durability;
 import io.vigil.core.config.Settings;
 import io.vigil.core.env.Env;
-import io.vigil.core.persist.aof.AppendOnlyFile;
+import io.vigil.core.persist.load.FileOrder.Membership;
 import io.vigil.core.persist.store.DataSet;
 import io.vigil.core.persist.store.FileFacts;
 import io.vigil.core.persist.store.ReplacedFiles;
@@ -17,39 +17,45 @@ import java.util.function.Consumer;
 
 /** Loads the files of a node with {@code vigil-group}. */
 record GroupFiles(
-    Env env,
-    Settings settings,
-    AppendOnlyFile aof,
-    DataLoader loader,
-    CopiedFile copied,
-    DataLoader.Owner node) {
-  void load(boolean isReplica, DataFileLoad.Owner owner, Consumer<Position> done) {
-    String rdb = settings.dbFilename.get();
-    StateFile state = new StateFile(env.disk(), settings);
-    try {
-      // The files say at which level the node last ran; its configuration may be older.
-      if (state.exists() && !env.disk().exists(aof.files().manifestPath())) {
-        settings.keepFilesFor(Durability.MEMORY);
-        copied.warn("At vigil-group-durability memory, a member does not load it.");
-        done.accept(loadState(state));
-        return;
-      }
-      if (settings.isMemoryOnly() && !hasAof()) {
-        loader.loadRdb(rdb, true, fromRdb(isReplica, owner, done));
-        return;
-      }
+    Env env, Settings settings, DataLoader loader, CopiedFile copied, DataLoader.Owner node) {
+  /** The files say at which level the node last ran; its configuration may be older. */
+  private boolean ranInMemory() {
+    return new StateFile(env.disk(), settings).exists() && !loader.dataFiles().hasManifest();
+  }
+
+  /** A member trusts its AOF. A server that is about to join may have run without one lately. */
+  FileOrder choose(boolean isReplica) throws IOException {
+    FileOrder order = FileOrder.SAVED_LATER;
+    if (ranInMemory()) {
+      settings.keepFilesFor(Durability.MEMORY);
+    } else if (!settings.isMemoryOnly() || loader.dataFiles().hasAof()) {
       if (settings.isMemoryOnly()) {
         settings.keepFilesFor(Durability.EVERYSEC);
       }
-      FileOrder order = order(isReplica);
-      if (order == FileOrder.RDB) {
-        loader.loadRdb(rdb, true, fromRdb(isReplica, owner, done));
-        return;
+      boolean member = isReplica || node.isVoter();
+      order =
+          loader.dataFiles().choose(copied, member ? Membership.MEMBER : Membership.JOINING, false);
+    }
+    if (order != FileOrder.UNKNOWN) {
+      copied.settle();
+    }
+    return order;
+  }
+
+  void load(FileOrder order, boolean isReplica, DataFileLoad.Owner owner, Consumer<Position> done) {
+    String rdb = settings.dbFilename.get();
+    if (ranInMemory()) {
+      String why = "At vigil-group-durability memory, a member does not load ";
+      if (copied.isCopy()) {
+        copied.warn(why + "it.");
+      } else if (env.disk().exists(rdb)) {
+        env.log().notice(why + rdb + "." + CopiedFile.ADVICE);
       }
-      copied.warn(CopiedFile.BESIDE_AOF);
-      loader.appendOnly().run(order == FileOrder.AOF ? done : unlessForeign(done), owner);
-    } catch (IOException e) {
-      stop("Fatal error: can't read the data directory: " + e.getMessage());
+      done.accept(loadState(new StateFile(env.disk(), settings)));
+    } else if (order.loadsRdb()) {
+      loader.loadRdb(rdb, true, fromRdb(order, isReplica, owner, done));
+    } else {
+      loader.appendOnly().run(order == FileOrder.UNKNOWN ? unlessForeign(done) : done, owner);
     }
   }
 
@@ -74,30 +80,8 @@ record GroupFiles(
     }
   }
 
-  /** A member trusts its AOF. A server that is about to join may have run without one lately. */
-  private FileOrder order(boolean isReplica) throws IOException {
-    String rdb = settings.dbFilename.get();
-    if (!env.disk().exists(rdb)) {
-      return FileOrder.AOF;
-    }
-    if (!hasAof()) {
-      return FileOrder.RDB;
-    }
-    if (isReplica || node.isVoter() || !loader.unlisted().holdsData(rdb)) {
-      return FileOrder.AOF;
-    }
-    if (copied.placement() != FileOrder.Placement.SAVED) {
-      return settings.appendOnly.isImplied() ? FileOrder.UNKNOWN : FileOrder.AOF;
-    }
-    return loader.dataFiles().choose(copied, false);
-  }
-
-  private boolean hasAof() throws IOException {
-    return loader.dataFiles().hasAof();
-  }
-
   private DataFileLoad.Owner fromRdb(
-      boolean isReplica, DataFileLoad.Owner owner, Consumer<Position> done) {
+      FileOrder order, boolean isReplica, DataFileLoad.Owner owner, Consumer<Position> done) {
     return new DataFileLoad.Owner() {
       @Override
       public boolean recoversFromDamage() {
@@ -110,7 +94,7 @@ record GroupFiles(
         if (facts != null && !isReplica) {
           position = node.remembersGroup() ? onMember(position) : asSeed(position);
         }
-        if (settings.isMemoryOnly() || convert()) {
+        if (settings.isMemoryOnly() || convert(order)) {
           done.accept(position);
         }
       }
@@ -176,9 +160,9 @@ record GroupFiles(
     return seed;
   }
 
-  private boolean convert() {
+  private boolean convert(FileOrder order) {
     try {
-      loader.dataFiles().setAofAside();
+      loader.dataFiles().giveUpAof(order);
     } catch (IOException e) {
       stop("Fatal error: can't set the older AOF aside: " + e.getMessage());
       return false;
@@ -190,6 +174,7 @@ record GroupFiles(
   private Consumer<Position> unlessForeign(Consumer<Position> done) {
     return position -> {
       if (position != null && !position.view().isEmpty()) {
+        loader.dataFiles().reportSkippedRdb(FileOrder.GROUP_LOG, copied, null);
         done.accept(position);
         return;
       }

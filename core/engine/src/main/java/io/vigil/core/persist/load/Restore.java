@@ -114,7 +114,7 @@ final class Restore {
                   + path
                   + " was restored at an earlier start. Remove the option. To restore the backup"
                   + " again, give it another path.");
-      loader.loadDirectory(isReplica, record.handOver(), owner, done);
+      loader.loadDirectory(isReplica, record.successorEpoch(), owner, done);
     }
   }
 

@@ -61,21 +61,12 @@ public record RestoreRecord(Env env, Settings settings) {
   }
 
   /**
-   * The hand-over with which the last run ended; both numbers are 0 without one.
-   *
-   * @param successorEpoch the first epoch after it
+   * The first epoch after the hand-over with which the last run ended, or 0 without one. Up to
+   * 0.7.0, the file is empty.
    */
-  record HandOver(long successorEpoch, long endedMs) {}
-
-  /** Up to 0.7.0, the file is empty. */
-  HandOver handOver() {
-    MarkerFile file = file(Sidecar.HANDOVER);
-    String text = file.read();
-    return text == null
-        ? new HandOver(0, 0)
-        : new HandOver(
-            Numbers.longOr(text, Integer.MAX_VALUE) + 1,
-            env.disk().status(file.path()).modifiedNanos() / 1_000_000);
+  long successorEpoch() {
+    String text = file(Sidecar.HANDOVER).read();
+    return text == null ? 0 : Numbers.longOr(text, Integer.MAX_VALUE) + 1;
   }
 
   /** This start needs the record of the last run no longer. */

@@ -28,8 +28,12 @@ public final class StaleFiles {
     this.settings = settings;
   }
 
-  /** Blocks; call before the node writes files of its own. */
-  public void remove() {
+  /**
+   * Blocks; call before the node writes files of its own.
+   *
+   * @param ownsAof false if another server uses the AOF
+   */
+  public void remove(boolean ownsAof) {
     List<String> names;
     try {
       names = env.disk().list(".");
@@ -49,7 +53,7 @@ public final class StaleFiles {
         delete("", name);
       }
     }
-    if (!otherRewrite) {
+    if (ownsAof && !otherRewrite) {
       String directory = settings.appendDirname.get() + "/";
       delete(directory, "temp-" + settings.appendFilename.get() + ".incr");
       delete(directory, "temp-" + Manifest.nameFor(settings.appendFilename.get()));

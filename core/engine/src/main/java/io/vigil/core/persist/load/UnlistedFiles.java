@@ -32,7 +32,9 @@ public record UnlistedFiles(Disk disk, ValueDecoder types) {
     }
     // A rewrite names its new files just before the manifest does, and the old ones still load.
     boolean interruptedRewrite =
-        manifest.base() != null && hidden.stream().anyMatch(each -> each.kind() == Kind.BASE);
+        manifest.base() != null
+            && files.find().stream()
+                .anyMatch(each -> each.kind() == Kind.BASE && isNewer(each, manifest));
     if (hidden.isEmpty() || interruptedRewrite) {
       return null;
     }
@@ -64,7 +66,7 @@ public record UnlistedFiles(Disk disk, ValueDecoder types) {
     if (length == bytes.length) {
       return true;
     }
-    if (new String(bytes, 0, length, StandardCharsets.ISO_8859_1).matches("(#[^\r\n]*\r\n)*+")) {
+    if (hasOnlyAnnotations(disk, path)) {
       return false;
     }
     Content content = new Content();
@@ -76,6 +78,15 @@ public record UnlistedFiles(Disk disk, ValueDecoder types) {
       return true;
     }
     return content.any || reader.offset() < length;
+  }
+
+  static boolean hasOnlyAnnotations(Disk disk, String path) throws IOException {
+    byte[] bytes = new byte[EMPTY_SNAPSHOT_BYTES];
+    try (DiskFile file = disk.open(path)) {
+      int length = file.readFully(bytes, 0, bytes.length);
+      String text = new String(bytes, 0, length, StandardCharsets.ISO_8859_1);
+      return length < bytes.length && text.matches("(#[^\r\n]*\r\n)*+");
+    }
   }
 
   private static final class Content implements RdbVisitor {

@@ -15,6 +15,7 @@ public final class FileTarget implements SnapshotTarget {
   private final String temporaryPath;
   private final String path;
   private SaveRecord record;
+  private Runnable beforeInstall;
   private Disk.DiskFile file;
   private long unsyncedBytes;
 
@@ -29,9 +30,10 @@ public final class FileTarget implements SnapshotTarget {
   }
 
   /** For the node's own RDB file. */
-  FileTarget(String temporaryPath, SaveRecord record) {
+  FileTarget(String temporaryPath, SaveRecord record, Runnable beforeInstall) {
     this(record.disk(), temporaryPath, record.rdbPath());
     this.record = record;
+    this.beforeInstall = beforeInstall;
   }
 
   @Override
@@ -61,6 +63,7 @@ public final class FileTarget implements SnapshotTarget {
       disk.rename(temporaryPath, path);
       disk.syncDirectory(directoryOf(path));
     } else {
+      beforeInstall.run();
       record.install(temporaryPath);
     }
   }

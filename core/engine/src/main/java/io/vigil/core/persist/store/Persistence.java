@@ -70,6 +70,7 @@ public final class Persistence {
   private Runnable idle = () -> {};
   private LongConsumer stepTimes = nanos -> {};
   private Runnable closed = () -> {};
+  private Supplier<Runnable> beforeSave = () -> () -> {};
   private Supplier<SaveTurn> turn = () -> SaveTurn.NONE;
 
   /** When the save points were last looked at, by the wall clock. */
@@ -135,6 +136,11 @@ public final class Persistence {
   /** Runs {@code action} whenever a snapshot has been closed. */
   public void onClosed(Runnable action) {
     closed = action;
+  }
+
+  /** Each save gets a job from {@code jobs} as it begins, and runs it before its rename. */
+  public void beforeSave(Supplier<Runnable> jobs) {
+    beforeSave = jobs;
   }
 
   /** Has this node save in its own turn, ahead of the save points. */
@@ -282,7 +288,7 @@ public final class Persistence {
     }
     state.saves++;
     String prepared = temporaryName(env.host().processId());
-    FileTarget target = new FileTarget(prepared, saveRecord());
+    FileTarget target = new FileTarget(prepared, saveRecord(), beforeSave.get());
     try {
       writeNow(target, Purpose.DATA_FILE);
     } catch (IOException e) {
@@ -398,7 +404,7 @@ public final class Persistence {
   public void startBackgroundSave(SnapshotRun.Done then) {
     changesAtStart = state.changes;
     state.lastTrySeconds = nowSeconds();
-    FileTarget target = new FileTarget(temporaryName(), saveRecord());
+    FileTarget target = new FileTarget(temporaryName(), saveRecord(), beforeSave.get());
     state.saves++;
     start(
         Purpose.DATA_FILE,

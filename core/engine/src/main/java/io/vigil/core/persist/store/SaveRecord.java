@@ -16,22 +16,25 @@ import java.util.List;
  */
 public record SaveRecord(Disk disk, ValueDecoder types, String rdbPath) {
   private static final String OWN = "own";
-  private static final long MAX_WRITING_MS = 100;
 
   /**
    * One line of the record.
    *
    * @param copy null for the node's own file; {@link RestoreId#NONE} for a copy that is no restore
-   * @param recordedMs about when this line was written, or 0
+   * @param aof as {@link FileStamp#aof}; up to 0.10.0, this field has a time instead
    */
-  public record Entry(String digest, long seconds, String group, RestoreId copy, long recordedMs) {
-    public static Entry of(FileStamp file, RestoreId copy, long recordedMs) {
-      return new Entry(file.digest(), file.seconds(), file.group(), copy, recordedMs);
+  public record Entry(String digest, long seconds, String group, RestoreId copy, String aof) {
+    public static Entry of(FileStamp file, RestoreId copy) {
+      return new Entry(file.digest(), file.seconds(), file.group(), copy, file.aof());
+    }
+
+    public boolean isFromEarlierRelease() {
+      return Numbers.parseLong(aof).isPresent();
     }
 
     private String line() {
       String source = copy == null ? OWN : copy.encode();
-      String text = digest + " " + seconds + " " + group + " " + source + " " + recordedMs;
+      String text = digest + " " + seconds + " " + group + " " + source + " " + aof;
       return text + " " + StateFile.checksum(text) + "\n";
     }
 
@@ -42,13 +45,7 @@ public record SaveRecord(Disk disk, ValueDecoder types, String rdbPath) {
         return null;
       }
       RestoreId copy = fields[3].equals(OWN) ? null : RestoreId.parse(fields[3]);
-      Entry entry =
-          new Entry(
-              fields[0],
-              Numbers.longOr(fields[1], 0),
-              fields[2],
-              copy,
-              Numbers.longOr(fields[4], 0));
+      Entry entry = new Entry(fields[0], Numbers.longOr(fields[1], 0), fields[2], copy, fields[4]);
       return entry.line().equals(line + "\n") ? entry : null;
     }
   }
@@ -59,26 +56,6 @@ public record SaveRecord(Disk disk, ValueDecoder types, String rdbPath) {
 
   public boolean exists() {
     return disk.exists(path());
-  }
-
-  /** 0 if the disk cannot tell. */
-  public long modifiedMs(String file) {
-    return disk.status(file).modifiedNanos() / 1_000_000;
-  }
-
-  /**
-   * A copy can keep its original's modification time, but not its creation time. That counts unless
-   * this record is such a copy too, as in a moved directory. The node creates each record anew, so
-   * one that is much older than its content was copied over an earlier one.
-   */
-  public long writtenMs(String file) {
-    long writingMs = modifiedMs(path()) - createdMs(path());
-    boolean moved = writingMs < 0 || writingMs > MAX_WRITING_MS;
-    return Math.max(modifiedMs(file), moved ? 0 : createdMs(file));
-  }
-
-  private long createdMs(String file) {
-    return disk.status(file).createdNanos() / 1_000_000;
   }
 
   /** That of the RDB file which is in place now; null if there is none. */
@@ -109,8 +86,7 @@ public record SaveRecord(Disk disk, ValueDecoder types, String rdbPath) {
 
   /** Makes a complete, fsynced file the node's RDB file. */
   public void install(String temporaryPath) throws IOException {
-    Entry next =
-        Entry.of(FileStamp.of(disk, types, temporaryPath), null, modifiedMs(temporaryPath));
+    Entry next = Entry.of(FileStamp.of(disk, types, temporaryPath), null);
     announce(next);
     disk.rename(temporaryPath, rdbPath);
     disk.syncDirectory(FileTarget.directoryOf(rdbPath));

@@ -13,28 +13,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 class FileSourceTest {
   @ParameterizedTest(name = "{0}")
   @CsvSource({
-    "untouched,                     1000, 1010,  1000,  false",
-    "copied back,                   1000, 1010,  9000,  true",
-    "a copied directory,            1000, 9000,  90000, false",
-    "the same right after the save, 1000, 1500,  1510,  false",
-    "a disk without times,          0,    0,     0,     false"
-  })
-  void noticesAnIdenticalCopy(String name, long recorded, long record, long file, boolean copied) {
-    assertThat(FileSource.isRewritten(recorded, record, file)).as(name).isEqualTo(copied);
-  }
-
-  @ParameterizedTest(name = "{0}")
-  @CsvSource({
-    "saved at the hand-over,          9000, 9020, true",
-    "a hand-over with NOSAVE,         1000, 9020, false",
-    "a shutdown without a hand-over,  9000, 0,    false"
-  })
-  void onlyTheSaveOfAHandOverIsNoBackup(String name, long record, long handOver, boolean isFinal) {
-    assertThat(FileSource.isFinalSave(record, handOver)).as(name).isEqualTo(isFinal);
-  }
-
-  @ParameterizedTest(name = "{0}")
-  @CsvSource({
     "the last save,                  last,  50, g, md, saved,  OWN",
     "an earlier save,                other, 40, g, md, saved,  COPY",
     "a later export,                 other, 60, g, md, saved,  COPY",
@@ -62,8 +40,8 @@ class FileSourceTest {
             digest, seconds, flags == null ? null : new Position(group, 0, "", 0, 0, flags), "");
     List<Entry> recorded =
         switch (directory) {
-          case "saved" -> List.of(new Entry("last", 50, "g", null, 0));
-          case "copied" -> List.of(new Entry("last", 50, "g", RestoreId.NONE, 0));
+          case "saved" -> List.of(new Entry("last", 50, "g", null, ""));
+          case "copied" -> List.of(new Entry("last", 50, "g", RestoreId.NONE, ""));
           case "empty" -> List.of();
           default -> null;
         };

@@ -136,14 +136,11 @@ class CopiedRdbTest {
   }
 
   @Test
-  void theLastSaveIsACopyIfItIsPutBackLater() {
+  void theLastSaveIsNoCopyWhateverItsTime() {
     saveUnderSentinels();
     disk.nowMs += 5000;
     disk.put("dump.rdb", disk.text("dump.rdb"));
-    StorageTester node = start();
-    assertThat(node.origin).isEqualTo(Origin.COPY);
-    elapsedMs = 1000;
-    assertThat(start().position).as("a time in the future counts once").isEqualTo(node.position);
+    assertThat(start().origin).isEqualTo(Origin.OWN_FILES);
   }
 
   @Test
@@ -156,11 +153,18 @@ class CopiedRdbTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"true, later", "false, saved"})
-  void aFileThatIsCopiedWithItsAofRollsNothingBack(boolean withAof, String expected) {
+  @CsvSource({
+    "true, PING, later",
+    "false, PING, saved",
+    "true, BGREWRITEAOF, later",
+    "false, BGREWRITEAOF, saved"
+  })
+  void aFileThatIsCopiedWithItsAofRollsNothingBack(
+      boolean withAof, String afterSave, String expected) {
     StorageTester first = startWithDefaultAof(disk);
     first.run("SET", "key", "saved");
     first.run("SAVE");
+    first.run(afterSave);
     first.run("SET", "key", "later");
     Map<String, String> backup = disk.files();
     first.run("SET", "key", "mistake");
@@ -200,7 +204,7 @@ class CopiedRdbTest {
     node.run("SET", "key", "own");
     node.disk.put("dump.rdb", withKey("copy"));
     node = started(AOF, node.disk.files());
-    assertThat(node.log()).contains(CopiedFile.BESIDE_AOF);
+    assertThat(node.log()).contains(NOTICED, "and not dump.rdb", "move appendonlydir/");
     assertThat(node.origin).isEqualTo(Origin.OWN_FILES);
     node.run("SAVE");
     assertThat(started(AOF, node.disk.afterPowerCut()).log()).doesNotContain(NOTICED);

@@ -88,6 +88,29 @@ class DefaultAofTest {
     assertThat(start("dbfilename a.rdb;appendonly yes", "").appendFilename.isInitial()).isTrue();
     StorageTester.started("dbfilename a.rdb\nappendonly yes").disk.files().forEach(disk::put);
     assertThat(start("dbfilename a.rdb", "").appendFilename.isInitial()).isTrue();
-    assertThat(start("port 7", "").appendFilename.get()).isEqualTo("port-7-appendonly.aof");
+    assertThat(start("port 7", "").appendFilename.get()).isEqualTo("dump.rdb.aof");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "false, '', port-7-appendonly.aof",
+    "true, '', appendonly.aof",
+    "true, SET key value, port-7-appendonly.aof",
+    "true, BGREWRITEAOF, port-7-appendonly.aof"
+  })
+  void anAofThatIsNamedAfterThePortLoadsUnlessItIsAStray(
+      boolean besideUsual, String command, String expected) throws ConfigError {
+    StorageTester second =
+        StorageTester.started("appendonly yes\nappendfilename port-7-appendonly.aof");
+    if (!command.isEmpty()) {
+      second.run(command.split(" "));
+    }
+    second.disk.files().forEach(disk::put);
+    if (besideUsual) {
+      StorageTester.started("appendonly yes").disk.files().forEach(disk::put);
+    }
+    assertThat(start("port 7", "").appendFilename.get()).isEqualTo(expected);
+    assertThat(world.logged().toString().contains("To load the other")).isEqualTo(besideUsual);
+    assertThat(start("port 8", "").appendFilename.get()).isEqualTo("appendonly.aof");
   }
 }

@@ -105,7 +105,7 @@ class GroupFilesTest {
       assertThat(node.origin).isEqualTo(Origin.OWN_FILES);
       if (member) {
         assertThat(node.log())
-            .contains(files.size() == 1 ? CopiedFile.ON_VOTER : CopiedFile.BESIDE_AOF);
+            .contains(files.size() == 1 ? CopiedFile.ON_VOTER : FileOrder.GROUP_LOG.reason);
       }
     }
   }

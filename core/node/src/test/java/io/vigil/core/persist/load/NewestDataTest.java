@@ -9,11 +9,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.node.StorageTester;
 import io.vigil.core.node.StrictDisk;
-import io.vigil.core.persist.aof.AofRecord;
-import io.vigil.core.persist.aof.AofRelation;
-import io.vigil.core.persist.load.FileOrder.Placement;
-import io.vigil.core.persist.load.FileOrder.Setting;
-import io.vigil.core.persist.load.FileOrder.Times;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -144,6 +139,78 @@ class NewestDataTest {
     assertThat(start(DEFAULT)).isEqualTo("later");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {DEFAULT, OFF})
+  void anEarlierSaveStaysRestoredAfterAKill(String options) {
+    start(DEFAULT);
+    set("backup");
+    node.run("SAVE");
+    String backup = node.disk.text("dump.rdb");
+    set("mistake");
+    shutDown();
+    files.put("dump.rdb", backup);
+    assertThat(start(options)).isEqualTo("backup");
+    assertThat(node.log()).contains("Loading dump.rdb and not the AOF", "To load the AOF instead");
+    kill();
+    assertThat(start(options)).isEqualTo("backup");
+  }
+
+  @Test
+  void aFileThatIsCopiedBeforeAShutdownWithoutASaveIsRestored() {
+    start(DEFAULT);
+    set("mistake");
+    node.disk.put("dump.rdb", withKey("backup"));
+    assertThat(node.aof.finish(false)).isTrue();
+    kill();
+    assertThat(start(DEFAULT)).isEqualTo("backup");
+  }
+
+  @Test
+  void theLogSaysHowToLoadTheLastSave() {
+    start(DEFAULT);
+    set("saved");
+    node.run("SAVE");
+    set("mistake");
+    kill();
+    assertThat(start(DEFAULT)).isEqualTo("mistake");
+    assertThat(node.log()).contains("and not dump.rdb", "move appendonlydir/appendonly.aof.* away");
+    kill();
+    files.keySet().removeIf(path -> path.startsWith("appendonlydir/appendonly.aof."));
+    assertThat(start(DEFAULT)).isEqualTo("saved");
+  }
+
+  @Test
+  void aSaveOfRedisIsNoRestoreIfRedisHasAppendedToTheAof() {
+    start(DEFAULT);
+    set("before");
+    shutDown();
+    files.put("dump.rdb", withKey("saved"));
+    files.merge(INCREMENT, "*3\r\n$3\r\nSET\r\n$3\r\nkey\r\n$5\r\nlater\r\n", String::concat);
+    prepare(DEFAULT).assertRefused("cannot tell which is current");
+    prepare(DEFAULT).assertRefused("cannot tell which is current");
+    assertThat(start(AOF)).isEqualTo("later");
+  }
+
+  @Test
+  void aServerWhoseAofIsInUseNeitherReadsNorChangesIt() {
+    start(DEFAULT);
+    set("saved");
+    node.run("SAVE");
+    set("appended");
+    kill();
+    Map<String, String> aof = new TreeMap<>(files);
+    aof.keySet().removeIf(path -> !path.startsWith("appendonlydir/"));
+    prepare(OFF).aof.lock.deny();
+    assertThat(node.load().get("key")).isEqualTo("saved");
+    assertThat(node.run("BGREWRITEAOF")).startsWith("-ERR");
+    assertThat(node.run("CONFIG", "SET", "appendonly", "yes")).startsWith("-ERR");
+    set("stray");
+    shutDown();
+    assertThat(files).containsAllEntriesOf(aof);
+    assertThat(start(DEFAULT)).isEqualTo("appended");
+    assertThat(node.setAside().get("dump.rdb")).contains("stray");
+  }
+
   @Test
   void dataFilesThatAreMovedWithoutTheRecordOfSavesAreNoRestore() {
     start(DEFAULT);
@@ -173,8 +240,8 @@ class NewestDataTest {
     set("saved");
     node.run("SAVE");
     files = node.disk.afterPowerCut();
-    assertThat(files.get(INCREMENT)).doesNotContain("saved");
     assertThat(start(DEFAULT)).isEqualTo("saved");
+    assertThat(node.setAside()).isEmpty();
   }
 
   @Test
@@ -232,7 +299,8 @@ class NewestDataTest {
     files.put(MANIFEST, "file appendonly.aof.1.base.rdb seq 1 type b\n");
     files.put(StorageTester.BASE, withKey("aof"));
     files.put("dump.rdb", withKey("rdb"));
-    prepare(DEFAULT).assertRefused("cannot tell which is current", "move appendonlydir away");
+    prepare(DEFAULT)
+        .assertRefused("cannot tell which is current", "move appendonlydir/appendonly.aof.*");
     assertThat(start(OFF)).isEqualTo("rdb");
     assertThat(start(AOF)).isEqualTo("aof");
     assertThat(node.setAside()).containsEntry("dump.rdb", withKey("rdb"));
@@ -246,36 +314,5 @@ class NewestDataTest {
     assertThat(node.ready && !node.persistence.settings().appendOnly.get()).isTrue();
     prepare(AOF).disk.fail("(create|append|rename).*");
     node.assertRefused(StrictDisk.ERROR);
-  }
-
-  /** The RDB file was begun in second 100, and complete at 102,000 ms unless it was copied. */
-  @ParameterizedTest
-  @CsvSource({
-    "102000, 50, 51000, 99999, RDB",
-    "102000, 50, 51000, 101000, UNKNOWN",
-    "102000, 50, 51000, 102001, AOF",
-    "900000, 50, 900001, 900002, UNKNOWN",
-    "900002, 101, 900000, 900001, AOF",
-    "0, 50, 0, 0, UNKNOWN"
-  })
-  void filesOfRedisAreOrderedByTimesThatNoCopyCanHaveChanged(
-      long rdbMs, long baseSeconds, long baseMs, long aofMs, FileOrder expected) {
-    var rdb =
-        new FileOrder.Rdb(
-            "rdb", new AofRelation(""), Placement.SAVED, new Times(100, rdbMs), false);
-    var aof =
-        new FileOrder.Aof(AofRecord.NONE, 10, new Times(baseSeconds, baseMs), aofMs, false, true);
-    assertThat(FileOrder.of(new FileOrder.Snapshot(Setting.ON, rdb, aof, false)))
-        .isEqualTo(expected);
-  }
-
-  @ParameterizedTest
-  @CsvSource({"DEFAULT, UNKNOWN", "OFF, UNKNOWN", "ON, AOF"})
-  void aMovedRdbFileNeverRollsAnAofBack(Setting setting, FileOrder expected) {
-    Times times = new Times(0, 0);
-    var rdb =
-        new FileOrder.Rdb("rdb", AofRelation.beside("base", 5), Placement.MOVED, times, false);
-    var aof = new FileOrder.Aof(AofRecord.NONE, 10, times, 0, false, true);
-    assertThat(FileOrder.of(new FileOrder.Snapshot(setting, rdb, aof, false))).isEqualTo(expected);
   }
 }

@@ -91,7 +91,7 @@ class LostFilesTest implements FileKeeper {
     "truncated, " + INCREMENT,
     "replaced, " + INCREMENT
   })
-  void foreignFilesStayUntilAWriteAndAreThenSetAside(String how, String path) throws IOException {
+  void anIdleNodeSetsChangedFilesAsideAtTheSecondCheck(String how, String path) throws IOException {
     startAof("always");
     tamper(path, how);
     disk.put("appendonlydir/appendonly.aof.2.base.rdb", "somebody's backup");
@@ -101,63 +101,14 @@ class LostFilesTest implements FileKeeper {
     assertThat(lostFiles()).isZero();
     node.tickAfter(1);
     assertThat(lostFiles()).isOne();
-    var placed = disk.files();
-    seconds(30);
-    assertThat(disk.files()).isEqualTo(placed);
-    node.runAlone("INCR", "n");
-    node.aof.beforeOutput();
     assertThat(node.aof.failure()).startsWith(path + " was " + how);
     assertThat(node.aof.awaitsFirstBase()).isTrue();
     seconds(4);
     node.run("BGREWRITEAOF");
     assertThat(lostFiles()).isOne();
-    assertThat(unsyncedReports).isOne();
+    assertThat(unsyncedReports).isZero();
     assertThat(node.setAside()).containsOnlyKeys(left).containsValue("somebody's backup");
-    assertThat(started(AOF, disk.afterPowerCut()).get("n")).isEqualTo("2");
-  }
-
-  @ParameterizedTest
-  @CsvSource({"deleted, " + MANIFEST, "truncated, " + BASE, "deleted, " + INCREMENT})
-  void anIdleNodeReplacesItsOwnRemainsAfterTenSeconds(String how, String path) {
-    startAof("always");
-    tamper(path, how);
-    seconds(9);
-    assertThat(node.aof.rewrites()).isZero();
-    seconds(2);
     assertThat(started(AOF, disk.afterPowerCut()).get("n")).isEqualTo("1");
-  }
-
-  @Test
-  void anIdleVoterGivesUpItsAofAtTheSecondCheck() {
-    startAof("always");
-    node.run("CONFIG", "SET", "vigil-consistency", "strong");
-    tamper(INCREMENT, "replaced");
-    seconds(2);
-    assertThat(node.aof.awaitsFirstBase()).isTrue();
-  }
-
-  @ParameterizedTest
-  @CsvSource({"always, true", "everysec, true", "no, true", "always, false", "everysec, false"})
-  void aBackupOutlastsExpirationsAndTheShutdown(String policy, boolean removesFirst) {
-    startAof(policy);
-    seconds(2);
-    var backup = disk.files();
-    node.run("INCR", "n");
-    node.run("SET", "session", "v", "EX", "20");
-    if (removesFirst) {
-      backup.keySet().forEach(disk::remove);
-      seconds(6);
-      backup.forEach(disk::put);
-    } else {
-      seconds(3);
-      disk.edit(INCREMENT, text -> backup.get(INCREMENT));
-    }
-    seconds(30);
-    assertThat(node.run("EXISTS", "session")).isEqualTo(":0");
-    seconds(2);
-    node.aof.finish(false);
-    assertThat(node.aof.awaitsFirstBase()).isFalse();
-    assertThat(disk.files()).isEqualTo(backup);
   }
 
   @ParameterizedTest
@@ -251,13 +202,13 @@ class LostFilesTest implements FileKeeper {
   }
 
   @ParameterizedTest
-  @CsvSource({"deleted, true", "truncated, false", "replaced, false"})
-  void filesThatAreReplacedBeforeAShutdownAreMeantForTheNextStart(String how, boolean rewrites) {
+  @ValueSource(strings = {"deleted", "truncated", "replaced"})
+  void aShutdownFindsChangedFilesAndWaitsForNewOnes(String how) {
     startAof("always");
     node.aof.finish(false);
     tamper(INCREMENT, how);
     node.aof.finish(false);
-    assertThat(node.aof.awaitsFirstBase()).isEqualTo(rewrites);
+    assertThat(node.aof.awaitsFirstBase()).isTrue();
   }
 
   @ParameterizedTest
