@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -53,6 +54,12 @@ final class Scenario {
 
   /** True if the world's group has a witness. Set it before the world is made. */
   boolean hasWitness;
+
+  /** True if servers get the default AOF, as real ones do. */
+  boolean hasDefaultAof;
+
+  /** Is given each new machine before its first start. */
+  Consumer<SimMachine> onNewMachine = _ -> {};
 
   final long seed;
 
@@ -112,6 +119,7 @@ final class Scenario {
     if (machines.putIfAbsent(machine.id(), machine) != null) {
       throw new IllegalArgumentException(machine + " is taken: start elsewhere and move there");
     }
+    onNewMachine.accept(machine);
     return machine.start();
   }
 

@@ -10,7 +10,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
@@ -42,6 +44,26 @@ final class SimDisk implements Disk {
   private Runnable death = () -> {};
   private long syncNanos;
   private LongConsumer waiter = _ -> {};
+  private Consumer<String> observer = _ -> {};
+
+  /** What an end of the process or of the machine leaves of the changes that were not fsynced. */
+  enum Crash {
+    KILL(true, 2),
+    CUT_KEEPS_NOTHING(false, 0),
+    CUT_KEEPS_NAMES(true, 0),
+    CUT_KEEPS_BYTES(false, 2),
+    CUT_TEARS_BYTES(true, 1);
+
+    private final boolean keepsNames;
+
+    /** How many halves of the appended bytes are kept. */
+    private final int halves;
+
+    Crash(boolean keepsNames, int halves) {
+      this.keepsNames = keepsNames;
+      this.halves = halves;
+    }
+  }
 
   /** The bytes of one file: what a reader sees, and how much of it is certain to survive. */
   private static final class Content {
@@ -117,6 +139,40 @@ final class SimDisk implements Disk {
   /** Sets who is told of each fsync, rename and deletion, with the nanoseconds that it takes. */
   void onWait(LongConsumer caller) {
     waiter = caller;
+  }
+
+  /** Sets who is told after each change of a name or of a file's bytes, and after each fsync. */
+  void onChange(Consumer<String> listener) {
+    observer = listener;
+  }
+
+  /** The files that such a crash would leave now, with one character for each byte. */
+  Map<String, String> filesAfter(Crash crash) {
+    Map<String, String> files = new TreeMap<>();
+    (crash.keepsNames ? names : durableNames)
+        .forEach(
+            (name, content) -> {
+              int synced = content.syncedLength;
+              byte[] durable = content.durable == null ? content.bytes : content.durable;
+              boolean extended =
+                  content.length >= synced
+                      && Arrays.equals(content.bytes, 0, synced, durable, 0, synced);
+              int kept = synced + (content.length - synced) * crash.halves / 2;
+              files.put(
+                  name,
+                  extended || crash.halves == 2
+                      ? new String(content.bytes, 0, kept, ISO_8859_1)
+                      : new String(durable, 0, synced, ISO_8859_1));
+            });
+    return files;
+  }
+
+  /** A disk with these files, in a machine that has lost power so often. */
+  static SimDisk of(Map<String, String> files, int powerCuts) {
+    SimDisk disk = new SimDisk();
+    files.forEach((name, text) -> disk.install(name, text.getBytes(ISO_8859_1)));
+    disk.powerCuts = powerCuts;
+    return disk;
   }
 
   private void requireSync() throws IOException {
@@ -220,7 +276,8 @@ final class SimDisk implements Disk {
     }
     Content content = new Content();
     names.put(normal(path), content);
-    return new Handle(content, 0);
+    observer.accept("create " + path);
+    return new Handle(path, content, 0);
   }
 
   @Override
@@ -231,7 +288,8 @@ final class SimDisk implements Disk {
   @Override
   public DiskFile append(String path) {
     Content content = names.computeIfAbsent(normal(path), any -> new Content());
-    return new Handle(content, content.length);
+    observer.accept("open " + path);
+    return new Handle(path, content, content.length);
   }
 
   @Override
@@ -241,7 +299,7 @@ final class SimDisk implements Disk {
 
   @Override
   public DiskFile open(String path) throws IOException {
-    return new Handle(existing(path), 0);
+    return new Handle(path, existing(path), 0);
   }
 
   private Content existing(String path) throws IOException {
@@ -263,6 +321,7 @@ final class SimDisk implements Disk {
     Content content = existing(from);
     names.remove(normal(from));
     names.put(normal(to), content);
+    observer.accept("rename to " + to);
   }
 
   @Override
@@ -274,6 +333,7 @@ final class SimDisk implements Disk {
     } else if (gone != null && path.endsWith(".incr.aof")) {
       formerIncrement = gone;
     }
+    observer.accept("delete " + path);
   }
 
   @Override
@@ -305,6 +365,7 @@ final class SimDisk implements Disk {
   public void syncDirectory(String directory) throws IOException {
     requireSync();
     durableNames = new TreeMap<>(names);
+    observer.accept("fsync " + directory);
   }
 
   /** A backup: a new disk with the current content of every file, all of it durable. */
@@ -338,10 +399,12 @@ final class SimDisk implements Disk {
 
   /** An open file. */
   private final class Handle implements DiskFile {
+    private final String path;
     private final Content content;
     private int position;
 
-    Handle(Content content, int position) {
+    Handle(String path, Content content, int position) {
+      this.path = path;
       this.content = content;
       this.position = position;
     }
@@ -367,6 +430,7 @@ final class SimDisk implements Disk {
       boolean dies = writesToDeath > 0 && --writesToDeath == 0;
       int written = dies ? length / 2 : length;
       put(source, offset, written);
+      observer.accept("write " + path);
       if (dies) {
         death.run();
         throw new IOException("the process died while it wrote");
@@ -399,6 +463,7 @@ final class SimDisk implements Disk {
       }
       requireSync();
       content.sync();
+      observer.accept("fsync " + path);
     }
 
     @Override
@@ -410,6 +475,7 @@ final class SimDisk implements Disk {
     public void truncate(long size) {
       content.length = (int) Math.min(size, content.length);
       position = Math.min(position, content.length);
+      observer.accept("truncate " + path);
     }
 
     @Override

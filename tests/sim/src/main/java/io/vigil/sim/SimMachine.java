@@ -14,6 +14,7 @@ import io.vigil.core.env.Network.ListenAddress;
 import io.vigil.core.lifecycle.ShutdownSequence;
 import io.vigil.core.node.Node;
 import io.vigil.core.node.SentinelNode;
+import io.vigil.core.persist.load.DefaultAof;
 import io.vigil.core.proxy.Proxy;
 import io.vigil.core.relay.Failures;
 import io.vigil.core.resp.Reply;
@@ -78,6 +79,9 @@ final class SimMachine {
     try {
       loader.load(CONFIG_FILE, null, "");
       port = sentinel ? port : registry.settings().port.getInt();
+      if (scenario.hasDefaultAof && !sentinel && proxied == null) {
+        DefaultAof.apply(env, registry.settings(), loader);
+      }
       StartedFrom from = new StartedFrom(registry, loader, CONFIG_FILE, "vigil", null);
       served = serve(env, from);
       listen(env, port(), served.acceptor());
@@ -211,6 +215,13 @@ final class SimMachine {
     return config(config);
   }
 
+  /** Replaces the disk, with its config file. */
+  SimMachine mount(SimDisk other) {
+    requireStopped();
+    disk = other;
+    return this;
+  }
+
   /** Deletes all files but the config file. */
   SimMachine wipe() {
     return restore(new SimDisk());
@@ -330,6 +341,10 @@ final class SimMachine {
 
   boolean isPaused() {
     return process.isStalled();
+  }
+
+  boolean isSentinel() {
+    return sentinel;
   }
 
   boolean isProxy() {
