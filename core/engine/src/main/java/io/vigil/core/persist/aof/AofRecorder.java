@@ -62,6 +62,11 @@ public final class AofRecorder {
     return persistence.settings();
   }
 
+  /** A voter always starts from its AOF, so the order of its files does not matter. */
+  private boolean isLog() {
+    return settings().vigilGroup.isSet() || settings().vigilConsistency.is("strong");
+  }
+
   /** Starts over from files that have just been loaded, or are gone. */
   void reset() {
     generation++;
@@ -131,7 +136,7 @@ public final class AofRecorder {
 
   /** A full sync has replaced the data. Until the next base, its RDB file is the newest. */
   void dataReplaced() {
-    if (Persistence.hasDefaultAof(settings()) && !settings().vigilConsistency.is("strong")) {
+    if (!isLog()) {
       stopped(known.rdb());
     }
   }
@@ -247,11 +252,11 @@ public final class AofRecorder {
   }
 
   /**
-   * Call before a save begins, and run the job before its file is put in place. It fsyncs a default
-   * AOF, so that a power cut cannot leave that shorter than the RDB file says.
+   * Call before a save begins, and run the job before its file is put in place. It fsyncs the AOF,
+   * so that a power cut cannot leave that shorter than the RDB file says.
    */
   public Runnable syncForSave() {
-    if (!Persistence.hasDefaultAof(settings()) || !aof.isComplete()) {
+    if (isLog() || !aof.isComplete()) {
       return () -> {};
     }
     if (aof.mayRewrite()) {

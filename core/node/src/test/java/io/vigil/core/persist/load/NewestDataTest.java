@@ -234,13 +234,14 @@ class NewestDataTest {
     assertThat(start(AOF)).isEqualTo("backup");
   }
 
-  @Test
-  void aPowerCutAfterASaveCostsADefaultServerNoSavedWrite() {
-    start(DEFAULT);
+  @ParameterizedTest
+  @ValueSource(strings = {DEFAULT, AOF})
+  void aPowerCutAfterASaveCostsNoSavedWrite(String options) {
+    start(options);
     set("saved");
     node.run("SAVE");
     files = node.disk.afterPowerCut();
-    assertThat(start(DEFAULT)).isEqualTo("saved");
+    assertThat(start(options)).isEqualTo("saved");
     assertThat(node.setAside()).isEmpty();
   }
 
