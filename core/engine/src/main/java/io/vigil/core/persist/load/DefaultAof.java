@@ -62,7 +62,8 @@ public final class DefaultAof {
           .warning(
               conflict
                   + "This server keeps no AOF, so a crash loses writes. Give it its own dir or"
-                  + " dbfilename.");
+                  + " dbfilename. It has not loaded that AOF either. To load it, stop both servers,"
+                  + " this one with SHUTDOWN NOSAVE, and start this one first.");
     }
   }
 
