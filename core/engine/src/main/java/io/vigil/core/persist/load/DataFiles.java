@@ -97,7 +97,8 @@ record DataFiles(Env env, Persistence persistence, AppendOnlyFile aof, UnlistedF
       boolean asks = setting() == Setting.DEFAULT && membership != Membership.MEMBER;
       return asks ? FileOrder.UNKNOWN : configured;
     }
-    FileOrder.Aof found = describe(manifest, stored, isVoter);
+    AofRelation relation = new AofRelation(stamp.aof());
+    FileOrder.Aof found = describe(manifest, stored, relation, isVoter);
     copied.adoptIfCopiedWith(found.record(), found.bytes());
     List<String> paths = paths(manifest);
     return follow(
@@ -107,7 +108,7 @@ record DataFiles(Env env, Persistence persistence, AppendOnlyFile aof, UnlistedF
                 membership,
                 new FileOrder.Rdb(
                     stamp.digest(),
-                    new AofRelation(stamp.aof()),
+                    relation,
                     copied.source(),
                     stamp.seconds(),
                     copied.lastSaveSeconds(),
@@ -229,8 +230,8 @@ record DataFiles(Env env, Persistence persistence, AppendOnlyFile aof, UnlistedF
     }
   }
 
-  private FileOrder.Aof describe(Manifest manifest, AofRecord stored, boolean isVoter)
-      throws IOException {
+  private FileOrder.Aof describe(
+      Manifest manifest, AofRecord stored, AofRelation saved, boolean isVoter) throws IOException {
     List<String> paths = paths(manifest);
     long bytes = 0;
     boolean empty = !isVoter;
@@ -250,7 +251,8 @@ record DataFiles(Env env, Persistence persistence, AppendOnlyFile aof, UnlistedF
     AofRecord record = stored.about(manifest);
     boolean intact =
         paths.stream().allMatch(env.disk()::exists)
-            && record.compare(aof.files(), manifest) == null;
+            && record.compare(aof.files(), manifest) == null
+            && (saved.bytesOf(record) <= bytes || !isEdited(Sequences.last(paths)));
     End end = End.FOREIGN;
     if (record.endsAt(bytes)) {
       end = End.CLOSED;
@@ -260,6 +262,19 @@ record DataFiles(Env env, Persistence persistence, AppendOnlyFile aof, UnlistedF
     boolean rewritten = stored.precedes(manifest);
     return new FileOrder.Aof(
         rewritten ? stored : record, rewritten, bytes, seconds, end, empty, intact);
+  }
+
+  /** Tells a file from which commands have been deleted from one that only lacks its end. */
+  private boolean isEdited(String path) throws IOException {
+    try (Disk.DiskFile file = env.disk().open(path)) {
+      AofScan scan = new AofScan(file);
+      scan.findGarbledTail(true, false);
+      AofScan.Verdict verdict = scan.step();
+      while (verdict == null) {
+        verdict = scan.step();
+      }
+      return verdict.fault() == AofScan.Fault.DAMAGE;
+    }
   }
 
   /** A base that was modified after the save began shows that a copy has changed all times. */

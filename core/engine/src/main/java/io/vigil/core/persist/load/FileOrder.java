@@ -98,7 +98,7 @@ enum FileOrder {
    * @param record {@link AofRecord#NONE} unless it is about these files or earlier ones
    * @param rewritten the record is about earlier files, as after a crash at the end of a rewrite
    * @param baseSeconds when the snapshot in its base began, by its content; 0 if it does not say
-   * @param intact all files are there, and as long as the record says
+   * @param intact all files are there, as long as the record says, and not shortened by an edit
    */
   record Aof(
       AofRecord record,
@@ -195,7 +195,7 @@ enum FileOrder {
     if (at.aofIsOutdated()) {
       return AOF_OUTDATED;
     }
-    // The AOF has been shortened. A user who asks for an AOF means that.
+    // The AOF has lost its end. A user who asks for an AOF means that.
     if (savedBytes > at.aof.bytes && at.aof.intact && at.setting != Setting.ON) {
       return AOF_BEHIND;
     }

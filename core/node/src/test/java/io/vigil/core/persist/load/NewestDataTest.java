@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.node.StorageTester;
 import io.vigil.core.node.StrictDisk;
+import java.io.IOException;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -177,6 +178,42 @@ class NewestDataTest {
     kill();
     files.keySet().removeIf(path -> path.startsWith("appendonlydir/appendonly.aof."));
     assertThat(start(DEFAULT)).isEqualTo("saved");
+  }
+
+  @Test
+  void aSaveDoesNotUndoAnEditThatHasShortenedTheAof() {
+    start(DEFAULT);
+    set("kept");
+    String beforeFlush = node.disk.text(INCREMENT);
+    node.run("FLUSHALL");
+    node.run("SET", "other", "later");
+    node.run("SAVE");
+    kill();
+    Map<String, String> killed = new TreeMap<>(files);
+    files.put(INCREMENT, killed.get(INCREMENT).replace("*1\r\n$8\r\nFLUSHALL\r\n", ""));
+    prepare(DEFAULT).assertRefused("vigil-check-aof --accept-edit");
+    assertThat(node.setAside()).isEmpty();
+    files = killed;
+    files.put(INCREMENT, beforeFlush);
+    assertThat(start(DEFAULT)).as("an AOF that only lacks its end").isNull();
+    assertThat(node.get("other")).isEqualTo("later");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {DEFAULT, AOF})
+  void theFileOfAFullSyncCountsUntilTheAofHasANewBase(String options) throws IOException {
+    start(options);
+    set("before");
+    node.run("SAVE");
+    node.disk.put("temp-sync.rdb", withKey("received"));
+    node.persistence.saveRecord().install("temp-sync.rdb");
+    node.aof.dataReplaced();
+    kill();
+    assertThat(start(options)).isEqualTo("received");
+    assertThat(node.setAside()).isEmpty();
+    set("later");
+    kill();
+    assertThat(start(options)).isEqualTo("later");
   }
 
   @Test
