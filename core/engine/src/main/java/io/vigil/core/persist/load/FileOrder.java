@@ -18,7 +18,7 @@ enum FileOrder {
   SAVED_LATER(Action.LOAD_RDB, "the server saved it after it had stopped that AOF"),
   SAME_DATA(Action.LOAD_RDB, "both have the same data, and appendonly is no"),
   CONFIGURED_RDB(Action.LOAD_RDB, "their order is unknown, and appendonly is no"),
-  COPY_RESTORED(Action.LOAD_RDB_AND_KEEP_AOF, "it was copied into place"),
+  COPY_RESTORED(Action.LOAD_RDB_AND_KEEP_AOF, "it was copied into place, or saved by Redis"),
   AOF_OUTDATED(Action.LOAD_RDB_AND_KEEP_AOF, "an earlier start has given the AOF up"),
   AOF_BEHIND(Action.LOAD_RDB_AND_KEEP_AOF, "it is newer"),
   UNKNOWN(Action.ASK, "");
