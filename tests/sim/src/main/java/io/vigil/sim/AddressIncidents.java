@@ -118,6 +118,7 @@ final class AddressIncidents {
     in.scenario.run(in.between(1, 2_000));
     stranger.moveTo(address).start();
     in.scenario.run(STRANGER_STAYS_MS);
+    stranger.call("CONSISTENCY", "ACCEPT-LOSS"); // It waits for its own Sentinel, if it had one.
     Violation.check(
         stranger.isPrimary() && stranger.call("INCR", "theirs").equals("2"),
         "The primary of another group was reconfigured");

@@ -48,7 +48,8 @@ final class IsolationIncidents {
     }
     delayPromotion(in);
     in.primaryFailsNow();
-    long durationMs = in.downAfterMs + in.between(500, 2_000);
+    // Down-after counts from the first PING that gets no reply, which may be a second away.
+    long durationMs = in.downAfterMs + in.between(1_100, 2_000);
     in.scenario.partition(sentinels, List.of(in.primary), durationMs);
     in.scenario.awaitLog("+try-failover", 10_000);
     in.workload.burst(300);

@@ -21,6 +21,9 @@ import java.util.function.LongFunction;
  * In a Sentinel group, odd seeds overlap faults ({@link World}) and even seeds run one incident at
  * a time ({@link IncidentWorld}).
  *
+ * <p>{@code --in-sync} overlaps faults under Sentinel and in a cluster with default settings, which
+ * must lose nothing ({@link InSyncWorld}).
+ *
  * <p>{@code --strong} checks groups and clusters in strong mode for linearizability ({@link
  * StrongWorld}). Its control, {@code --async}, must make seeds fail.
  *
@@ -75,6 +78,7 @@ public final class SimMain {
           "--strong",
           "--liveness",
           "--sentinel",
+          "--in-sync",
           CLUSTER,
           CLUSTER_INCIDENTS);
 
@@ -155,6 +159,8 @@ public final class SimMain {
       summary = strong(range[0], range[1], words);
     } else if (words.contains("--liveness")) {
       summary = liveness(range[0], range[1], words);
+    } else if (words.contains("--in-sync")) {
+      summary = inSync(range[0], range[1], words);
     } else if (words.contains(CLUSTER_INCIDENTS)) {
       summary = clusterIncidents(range[0], range[1], loud, hashes);
     } else if (words.contains(CLUSTER)) {
@@ -222,6 +228,12 @@ public final class SimMain {
     var failures =
         run(first, last, seed -> new ClusterIncidentWorld(seed, loud).run(), totals, printHashes);
     return new Summary<>(CLUSTER_INCIDENTS + " ", last - first + 1, totals, failures);
+  }
+
+  /** Runs seeds of overlapping faults under the default commit rule. */
+  static Summary<ClusterIncidentWorld.Counts> inSync(long first, long last, List<String> options) {
+    return seeds(
+        "--in-sync ", first, last, options, new ClusterIncidentWorld.Counts(), InSyncWorld::run);
   }
 
   /** Runs seeds of groups and clusters in strong mode. */

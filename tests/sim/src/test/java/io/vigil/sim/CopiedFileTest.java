@@ -119,7 +119,8 @@ final class CopiedFileTest {
       if (node.node().replication().lineage.hasReplicated()) {
         break;
       }
-      assertThat(node.info("keyspace_hits")).isEqualTo("0");
+      String hits = node.info("keyspace_hits"); // Its demotion may close that connection.
+      assertThat(hits == null ? node.info("keyspace_hits") : hits).isEqualTo("0");
     }
     assertThat(node.log()).anyMatch(line -> line.contains(COMMAND));
   }
@@ -339,6 +340,7 @@ final class CopiedFileTest {
       first.require("REPLICAOF", "NO", "ONE");
     } else {
       first.require("REPLCONF", "GROUP", first.node().replication().lineage.establishedGroup());
+      first.require("CONSISTENCY", "ACCEPT-LOSS"); // That stand-in for a Sentinel confirms no set.
     }
     scenario.run(15_000);
     assertThat(first.call("GET", KEY)).isEqualTo("backup");

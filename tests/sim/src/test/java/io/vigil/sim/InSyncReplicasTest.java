@@ -2,6 +2,7 @@ package io.vigil.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vigil.sim.InSyncWorld.Mode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -13,6 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** With default settings, a failover under Sentinel or in a cluster loses no acknowledged write. */
 class InSyncReplicasTest {
   private static final String LIST = ClusterDeployment.TAG;
+  private static final String ACCEPT_LOSS = "CONSISTENCY ACCEPT-LOSS";
   private static final long LONG_MS = 600_000;
 
   private final Scenario scenario = new Scenario(1);
@@ -23,11 +25,6 @@ class InSyncReplicasTest {
   private List<SimMachine> replicas;
   private List<SimMachine> managers;
   private int writes;
-
-  enum Mode {
-    SENTINEL,
-    CLUSTER
-  }
 
   private void start(Mode mode, int replicaCount, String... config) {
     String lines = "appendonly yes\n" + String.join("\n", config);
@@ -127,7 +124,7 @@ class InSyncReplicasTest {
   void writesGoOnWithoutTheOnlyReplica(Mode mode) {
     start(mode, 1);
     replicas.getFirst().kill();
-    assertThat(write(primary, 1_200)).isEqualTo("OK");
+    assertThat(write(primary, 500)).isEqualTo("OK");
     assertThat(write(primary, 10)).isEqualTo("OK");
     assertThat(primary.info("vigil_in_sync_replicas")).isEqualTo("0");
   }
@@ -157,7 +154,12 @@ class InSyncReplicasTest {
     scenario.run(15_000);
     assertThat(replicas.getFirst().isPrimary()).isFalse();
     assertThat(managers.stream().flatMap(each -> each.log().stream()))
-        .anyMatch(line -> line.contains("Start that"));
+        .noneMatch(line -> line.contains("+try-failover"));
+    assertThat(managers.stream().flatMap(each -> each.log().stream()))
+        .anyMatch(
+            line ->
+                line.contains(
+                    mode == Mode.SENTINEL ? "SENTINEL FAILOVER" : "CLUSTER FAILOVER FORCE"));
     primary.start();
     assertNothingLost();
   }
@@ -239,16 +241,100 @@ class InSyncReplicasTest {
   }
 
   @Test
-  void andWithoutTheReplicaTooIfTheirPortsAreClosed() {
+  void withoutTheReplicaTooNothingIsServedUntilTheOperatorAcceptsTheRisk() {
     start(Mode.SENTINEL, 1);
     managers.forEach(SimMachine::kill);
     scenario.run(60_000);
     replicas.getFirst().kill();
-    assertThat(write(primary, 1_200)).isEqualTo("OK");
+    assertThat(write(primary, 5_000)).startsWith("INDOUBT");
+    assertThat(write(primary, 10)).startsWith("READONLY").contains(ACCEPT_LOSS);
+    assertThat(primary.call("LLEN", LIST)).startsWith("READONLY").contains(ACCEPT_LOSS);
+    assertThat(primary.log()).anyMatch(line -> line.contains(ACCEPT_LOSS));
+
+    primary.require(ACCEPT_LOSS.split(" "));
+    assertThat(write(primary, 10)).isEqualTo("OK");
+    primary.kill().start();
+    assertThat(write(primary, 3_000)).isEqualTo("OK");
   }
 
   @Test
-  void orIfTheyNoLongerMonitorThePrimary() {
+  void aRestartedPrimaryWaitsForItsSentinelsHoweverLongTheyHaveBeenAway() {
+    start(Mode.SENTINEL, 1);
+    managers.forEach(SimMachine::kill);
+    scenario.run(60_000);
+    primary.kill().start();
+    scenario.run(6_000);
+    assertThat(write(primary, 10)).contains(ACCEPT_LOSS);
+    managers.getFirst().start();
+    assertThat(write(primary, 3_000)).isNotEqualTo("OK");
+    managers.getLast().start();
+    scenario.await("writes", 2_000, () -> write(primary, 100).equals("OK"));
+  }
+
+  @Test
+  void aCutOffPrimaryThatIsOnlyReadStopsServingToo() {
+    start(Mode.SENTINEL, 1);
+    isolate(primary);
+    scenario.await("a refusal", 6_000, () -> primary.call("LLEN", LIST).startsWith("READONLY"));
+    assertThat(primary.info("vigil_reads")).isEqualTo("no-lease");
+  }
+
+  @Test
+  void aReplicaThatTheOperatorPromotesWithoutSentinelsServes() {
+    start(Mode.SENTINEL, 1);
+    managers.forEach(SimMachine::kill);
+    primary.kill();
+    replicas.getFirst().require("REPLICAOF", "NO", "ONE");
+    assertThat(write(replicas.getFirst(), 10)).isEqualTo("OK");
+  }
+
+  @Test
+  void aPlannedFailoverIsRefusedWhileTheSuccessorCouldNotBeConfirmed() {
+    start(Mode.SENTINEL, 1);
+    managers.subList(1, 3).forEach(SimMachine::kill);
+    scenario.run(100);
+    assertThat(managers.getFirst().call("SENTINEL", "FAILOVER", SentinelGroup.NAME))
+        .startsWith("NOQUORUM");
+  }
+
+  @Test
+  void aSentinelThatCannotSaveTheSetDoesNotConfirmIt() {
+    start(Mode.SENTINEL, 1);
+    managers.subList(1, 3).forEach(each -> each.slowDisk(1_500));
+    replicas.getFirst().kill();
+    assertThat(write(primary, 1_400)).isNotEqualTo("OK");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void writesWaitOnlyWhileAReplicaMayBePromoted(Mode mode) {
+    start(mode, 2);
+    String directive = mode == Mode.SENTINEL ? "replica-priority" : "cluster-replica-no-failover";
+    SimMachine distant = replicas.getLast();
+    scenario.network.distance(Scenario.ways(List.of(primary), List.of(distant)), 60);
+    assertThat(write(primary, 100)).isNotEqualTo("OK");
+
+    distant.require("CONFIG", "SET", directive, mode == Mode.SENTINEL ? "0" : "yes");
+    scenario.run(1_500);
+    assertThat(write(primary, 10)).isEqualTo("OK");
+    assertThat(primary.info("vigil_in_sync_replicas")).isEqualTo("1");
+
+    distant.require("CONFIG", "SET", directive, mode == Mode.SENTINEL ? "100" : "no");
+    scenario.run(1_500);
+    assertThat(write(primary, 100)).isNotEqualTo("OK");
+    assertThat(primary.info("vigil_in_sync_replicas")).isEqualTo("2");
+  }
+
+  @Test
+  void aValidityFactorOfZeroPromotesNoReplicaThatLacksWrites() {
+    start(Mode.CLUSTER, 1, "cluster-replica-validity-factor 0");
+    missWritesAndLosePrimary();
+    scenario.run(15_000);
+    assertThat(replicas.getFirst().isPrimary()).isFalse();
+  }
+
+  @Test
+  void writesGoOnAloneOnceTheSentinelsNoLongerMonitorThePrimary() {
     start(Mode.SENTINEL, 1);
     managers.forEach(each -> each.require("SENTINEL", "REMOVE", SentinelGroup.NAME));
     replicas.getFirst().require("REPLICAOF", "NO", "ONE");

@@ -205,7 +205,7 @@ final class InterruptedFailoverTest {
     long pausedMs = rehearsal.scenario.nowMs();
     long stepMs = pausedMs - orderedMs;
     successor.pause(5_000);
-    rehearsal.scenario.awaitLog("A replica failed during its election", 5_000);
+    rehearsal.scenario.awaitLog("Elected again", 5_000);
     for (long shiftMs = -24; shiftMs <= 4; shiftMs += 4) {
       aClusterSuccessorThatWakesLateCostsNoWrite(
           stepMs, rehearsal.scenario.nowMs() - pausedMs + shiftMs);

@@ -54,6 +54,48 @@ final class PlainReplicationTest {
     return node.disk().list(".").stream().filter(name -> name.matches("vigil-tail.*rdb")).toList();
   }
 
+  @Test
+  void aPromotionByHandOutlastsRestartsUntilTheNextReplicaof() {
+    start("appendonly yes", "appendonly yes");
+    stop(primary);
+    first.require("REPLICAOF", "NO", "ONE");
+    set(first, "new");
+    first.kill().start();
+    primary.start();
+    scenario.run(3_000);
+    assertThat(first.isPrimary()).isTrue();
+    assertThat(first.call("GET", "key")).isEqualTo("new");
+
+    first.require("REPLICAOF", "10.0.0.1", "6379");
+    scenario.run(100);
+    assertThat(first.kill().start().isPrimary()).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aRestartedPrimaryDoesNotFetchAReplicasOwnWrites(boolean replicaRestarts) {
+    start(SNAPSHOTS, "appendonly yes\nreplica-read-only no");
+    second.kill();
+    set(primary, "old");
+    primary.save();
+    primary.call("INCR", "visits");
+    set(first, "local");
+    primary.kill();
+    if (replicaRestarts) {
+      first.kill().start();
+    }
+    primary.start();
+    awaitLinks(first);
+    assertThat(primary.call("GET", "key")).isEqualTo("old");
+    assertThat(savedDatasets(first)).hasSize(1);
+
+    // The full sync has undone the local write, so the replica is a source again.
+    set(primary, "new");
+    primary.kill().start();
+    awaitLinks(first);
+    assertThat(primary.call("GET", "key")).isEqualTo("new");
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"snapshot", "no files", "no files, clean stop"})
   void aRestartedPrimaryGetsItsDataBackBeforeItServes(String kind) {

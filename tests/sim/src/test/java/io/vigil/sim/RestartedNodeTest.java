@@ -158,6 +158,13 @@ final class RestartedNodeTest {
     SimClient writer = group.server(0).kill().start().connect().send("SET", "key", "lost");
     scenario.run(500);
     group.server(1).start();
+    // The Sentinels cannot tell it from the member at the old address, which may have more.
+    scenario.await(
+        "their advice",
+        20_000,
+        () ->
+            group.sentinel(0).log().stream().anyMatch(line -> line.contains("SENTINEL FAILOVER")));
+    group.sentinel(0).require("SENTINEL", "FAILOVER", SentinelGroup.NAME);
 
     assertTheReplicaTakesOver(group);
     assertThat(SimClient.text(writer.read())).isNotEqualTo("OK");

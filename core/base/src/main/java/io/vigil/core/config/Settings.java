@@ -688,7 +688,7 @@ public final class Settings {
       groupWide(choice("vigil-redis-version", "8", "7", "8"));
 
   /**
-   * Sentinels that must grant a primary a lease before it accepts writes. {@code auto} needs a
+   * Sentinels that must grant a primary a lease before it serves data. {@code auto} needs a
    * majority only to go on without a replica. 0 needs none. Cluster mode allows no leases.
    */
   public final NumberDirective vigilMinSentinelsToWrite =

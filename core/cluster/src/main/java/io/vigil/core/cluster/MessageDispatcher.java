@@ -79,7 +79,7 @@ record MessageDispatcher(
     Header header = message.header();
     if (isOther(sender)) {
       sender.position(greeting.extensions().position());
-      failover.greeted(sender, header, greeting.extensions());
+
       if (type == Type.PING && !context.server().isOccupied()) {
         failover.pinged(sender, header);
       }
@@ -103,5 +103,6 @@ record MessageDispatcher(
     claims.followIntoShard(sender, greeting.extensions().shardId());
     greetings.learnGossip(sender, header, greeting, !policy.pinsShard());
     claims.followIfSuccessor(sender);
+    failover.greeted(sender, header, greeting.extensions());
   }
 }

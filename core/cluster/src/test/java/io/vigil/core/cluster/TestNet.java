@@ -545,7 +545,10 @@ final class TestNet {
     public void inSyncSetSeen(long version) {}
 
     @Override
-    public void inSyncSetRecorded(long version) {}
+    public void inSyncSetConfirmed(long epoch) {}
+
+    @Override
+    public void doubtInSyncSet() {}
 
     @Override
     public boolean holdsReplies() {

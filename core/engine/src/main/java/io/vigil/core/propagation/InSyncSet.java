@@ -10,13 +10,28 @@ import java.util.stream.Collectors;
  * The replicas that have every write that their primary has acknowledged. The primary publishes it,
  * and the Sentinels or the cluster's voters keep it, because only these replicas may take over.
  *
- * @param version higher in each later set of one primary
+ * @param version higher in each later set of one primary. Under Sentinel its upper bits are a
+ *     configuration epoch, so that no set of a replaced primary outranks those of its successor.
  * @param members by name, the offset at which each replica joined, and which it must have reached;
  *     null if replication is asynchronous, so that any replica may take over
  */
 public record InSyncSet(long version, Map<String, Long> members) {
   /** What holds until a primary has published a set. */
   public static final InSyncSet NONE = asynchronous(0);
+
+  /** Leaves room for a time in milliseconds. */
+  private static final int EPOCH_SHIFT = 42;
+
+  private static final long MAX_EPOCH = (Position.MAX_NUMBER >> EPOCH_SHIFT) - 1;
+
+  /** Every set that is published in this configuration epoch has a higher version. */
+  public static long floor(long epoch) {
+    return (Long.compareUnsigned(epoch, MAX_EPOCH) < 0 ? epoch : MAX_EPOCH) << EPOCH_SHIFT;
+  }
+
+  public static long epochOf(long version) {
+    return version >> EPOCH_SHIFT;
+  }
 
   public static InSyncSet asynchronous(long version) {
     return new InSyncSet(version, null);
@@ -31,6 +46,21 @@ public record InSyncSet(long version, Map<String, Long> members) {
     return isAsynchronous()
         || members.entrySet().stream()
             .anyMatch(each -> offset >= each.getValue() && hasName.test(each.getKey()));
+  }
+
+  /**
+   * What holds after a failover, until the successor has published a set: it acknowledges nothing
+   * before that, so these members and the former primary still have every acknowledged write.
+   */
+  public InSyncSet inherited(long newVersion, String formerPrimary) {
+    if (isAsynchronous()) {
+      return asynchronous(newVersion);
+    }
+    Map<String, Long> all = new LinkedHashMap<>(members);
+    if (isName(formerPrimary)) {
+      all.put(formerPrimary, 0L);
+    }
+    return new InSyncSet(newVersion, Collections.unmodifiableMap(all));
   }
 
   /** True for a name that {@link #encode} can carry. */

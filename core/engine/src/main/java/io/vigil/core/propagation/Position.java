@@ -74,7 +74,7 @@ public record Position(
   /** Handshake only: the replica holds no keys. */
   public static final char EMPTY = 'z';
 
-  /** Handshake only: the replica's data came from this primary's address. */
+  /** Handshake only: all of the replica's data came from this primary's address. */
   public static final char RETURNING = 'r';
 
   private static final int FIELDS = 6;

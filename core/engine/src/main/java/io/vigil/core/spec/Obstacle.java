@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 
 /**
  * The reasons why a node refuses writes, in the order in which INFO and the health checks report
- * them. Those up to {@link #STALE} stop reads too.
+ * them. Those up to {@link #STALE} stop reads too, and so does {@link #NO_LEASE}.
  *
  * <p>To add one, declare it here with its error and say in {@code ServiceState} when it applies.
  * Commands and scripts then obey it. Those without an error have guards of their own, because
@@ -28,7 +28,7 @@ public enum Obstacle {
   /** Clients take READONLY as a sign to ask the Sentinels where the primary is now. */
   NO_LEASE(
       "no write lease from enough Sentinels",
-      "READONLY You can't write against this master: it holds leases from fewer"
+      "READONLY This master serves no data: it holds leases from fewer"
           + " Sentinels than 'vigil-min-sentinels-to-write'.",
       null),
   UNCONFIRMED("it was stalled and waits for its Sentinels to confirm it"),

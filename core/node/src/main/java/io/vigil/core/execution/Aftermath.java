@@ -35,6 +35,7 @@ public final class Aftermath implements AfterCommand {
   private long preImagesSeen;
   private long indexWorkSeen;
   private ReplyGate gate;
+  private Runnable localWrite = () -> {};
 
   private long changes;
 
@@ -71,6 +72,11 @@ public final class Aftermath implements AfterCommand {
     }
     if (invocation.origin() == Origin.LOADING) {
       return;
+    }
+    if (!propagation.isPrimary()
+        && invocation.dirtyCount() > 0
+        && !invocation.origin().mustObey()) {
+      localWrite.run();
     }
     if (keyspace.preImages() != preImagesSeen) {
       preImagesSeen = keyspace.preImages();
@@ -119,6 +125,11 @@ public final class Aftermath implements AfterCommand {
   private static boolean isAboutScript(DataInvocation invocation) {
     return invocation.session() != invocation.client()
         || invocation.spec().group() == CommandGroup.SCRIPTING;
+  }
+
+  /** {@code action} runs whenever a client has changed the data of a replica. */
+  public void onLocalWrite(Runnable action) {
+    localWrite = action;
   }
 
   /** Binds the reply gate; once, before anything runs. */

@@ -103,6 +103,11 @@ public interface Conditions extends ScriptConditions {
     return false;
   }
 
+  /** This primary may have been replaced, so it serves neither writes nor reads. */
+  default boolean lacksLease() {
+    return false;
+  }
+
   /** True if reads too must wait while the role changes hands. */
   default boolean pausesReadsInHandOver() {
     return false;

@@ -168,6 +168,7 @@ public final class Guards implements Guard {
     Refusal refusal = null;
     if (in.services().sessions().pause().isActive()
         || conditions.isBehindReplica()
+        || conditions.lacksLease()
         || conditions.awaitsQuorum()) {
       refusal = roleInDoubt(in, flags);
     }
@@ -297,10 +298,14 @@ public final class Guards implements Guard {
                 && conditions.primaryAddress() == null);
     boolean restarting =
         pause.isActive(ClientPause.Purpose.RESTART) || pause.isActive(ClientPause.Purpose.FETCH);
-    if ((usesKeys && restarting) || (switching && has(flags, WRITE))) {
+    boolean cutOff = usesKeys && conditions.lacksLease();
+    if ((usesKeys && restarting) || (switching && (cutOff || has(flags, WRITE)))) {
       return Refusal.POSTPONE;
     }
-    return usesKeys && conditions.isBehindReplica() ? BEHIND_REPLICA : null;
+    if (usesKeys && conditions.isBehindReplica()) {
+      return BEHIND_REPLICA;
+    }
+    return cutOff ? Refusal.error(conditions.obstacles().error(Obstacle.NO_LEASE)) : null;
   }
 
   private static boolean usesKeys(Invocation in, long flags) {

@@ -209,8 +209,13 @@ final class ClusterServer extends SlotTransfer implements LocalServer {
   }
 
   @Override
-  public void inSyncSetRecorded(long version) {
-    replication.inSync.recorded(version);
+  public void inSyncSetConfirmed(long epoch) {
+    replication.inSync.confirmed(epoch);
+  }
+
+  @Override
+  public void doubtInSyncSet() {
+    replication.inSync.doubt();
   }
 
   // ---- data

@@ -22,7 +22,11 @@ final class ConsensusWiring {
     node.replication.consensus(consensus);
     node.aof.beforeReplacement(consensus::whenSaved);
     node.keyspace().linearizableWhile(() -> consensus.leadership() != null);
-    Runnable apply = () -> consensus.configure(settings.vigilConsistency.is("strong"));
+    Runnable apply =
+        () -> {
+          consensus.configure(settings.vigilConsistency.is("strong"));
+          node.replication.inSync.refresh();
+        };
     node.observed.config.afterChange("vigil-consistency", apply);
     apply.run();
     node.observed.config.follow(consensus.steady::disturb);

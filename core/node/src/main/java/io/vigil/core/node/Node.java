@@ -453,6 +453,7 @@ public final class Node {
     replication.graphRequests(search::graphWanted);
     core.gate(replication.gate);
     aftermath.gate(replication.gate);
+    aftermath.onLocalWrite(replication.replica::wroteLocally);
     effects.gate(replication.gate);
     mode.bind(new ConsensusLog(replication, settings.requirePass::orNull));
     if (shared != null) {

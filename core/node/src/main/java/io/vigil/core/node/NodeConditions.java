@@ -169,6 +169,11 @@ final class NodeConditions implements Conditions {
   }
 
   @Override
+  public boolean lacksLease() {
+    return service.lacksLease();
+  }
+
+  @Override
   public String primaryAddress() {
     return role.isReplica() ? role.primary().toString() : null;
   }

@@ -31,7 +31,7 @@ final class StandaloneMode extends NodeMode {
     node.replication.inSync.onAnnounce(
         () -> {
           tell(LeavingMessage.IN_SYNC_SET_CHANGED);
-          node.replication.sentinels.announced();
+          node.replication.sentinels.count();
         });
   }
 

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 /** A primary that takes writes only while two Sentinels let it. */
 class LeasedPrimaryTest {
   private static final String REFUSED =
-      "-READONLY You can't write against this master: it holds leases from fewer Sentinels than"
+      "-READONLY This master serves no data: it holds leases from fewer Sentinels than"
           + " 'vigil-min-sentinels-to-write'.\r\n";
 
   private final CommandTester tester = new CommandTester("vigil-min-sentinels-to-write 2\n");
@@ -40,7 +40,7 @@ class LeasedPrimaryTest {
   @Test
   void scriptsAndTransactionsWriteOnlyWithIt() {
     assertThat(tester.text("EVAL", "return redis.call('SET', 'a', '1')", "0"))
-        .startsWith("-READONLY You can't write against this master");
+        .startsWith("-READONLY This master serves no data");
     tester.run("MULTI");
     assertThat(tester.text("SET", "a", "1")).isEqualTo(REFUSED);
     assertThat(tester.text("EXEC")).startsWith("-EXECABORT");

@@ -14,13 +14,16 @@ import io.vigil.core.spec.CommandSpec;
 import io.vigil.core.spec.Routing;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
-/** CONSISTENCY: the decisions that strong mode leaves to the operator. */
+/** CONSISTENCY: the decisions that can lose writes, which a node leaves to the operator. */
 public final class ConsistencyCommand {
   private static final List<String> HELP =
       List.of(
           "ACCEPT-LOSS",
           "    Make this node the primary and only voter. Writes that it lacks are lost.",
+          "    Outside a group and strong mode, go on without the confirmation of the Sentinels",
+          "    or the cluster's other primaries. Writes are lost if they have replaced this node.",
           "FORK",
           "    With vigil-group, make copies of a group's nodes a new group with the same data.",
           "REMOVE <voter> [<voter> ...]",
@@ -33,8 +36,14 @@ public final class ConsistencyCommand {
 
   private final Consensus node;
 
-  public ConsistencyCommand(Consensus node) {
+  private final BooleanSupplier acceptsWithoutVoters;
+
+  /**
+   * {@code acceptsWithoutVoters} is ACCEPT-LOSS outside strong mode, and false if it does nothing.
+   */
+  public ConsistencyCommand(Consensus node, BooleanSupplier acceptsWithoutVoters) {
     this.node = node;
+    this.acceptsWithoutVoters = acceptsWithoutVoters;
   }
 
   public CommandSpec spec() {
@@ -80,6 +89,10 @@ public final class ConsistencyCommand {
   }
 
   private void acceptLoss(Invocation in) {
+    if (acceptsWithoutVoters.getAsBoolean()) {
+      in.reply().ok();
+      return;
+    }
     requireData();
     if (node.takesPart() && node.manager.mayOverruleOtherSite()) {
       node.manager.switchSite(in, node.manager.site(), true);
@@ -96,7 +109,9 @@ public final class ConsistencyCommand {
 
   private void requireLoss() {
     if (!node.takesPart()) {
-      throw new CommandError("ERR This node is not set to vigil-consistency strong");
+      throw new CommandError(
+          "ERR This node is not set to vigil-consistency strong, and waits for no Sentinel or other"
+              + " primary");
     }
     if (node.isServing()) {
       throw new CommandError("ERR This primary has a majority, so there is no loss to accept");

@@ -90,7 +90,7 @@ final class AcknowledgedRule implements CommitRule {
     int replicas = node.settings.vigilMinReplicasToAnswer.getInt();
     return offset == NO_OFFSET
         || (replicas == 0
-            ? node.inSync.allHave(offset)
+            ? node.inSync.mayAcknowledge(offset)
             : node.primary.acknowledgedBy(offset) >= replicas);
   }
 

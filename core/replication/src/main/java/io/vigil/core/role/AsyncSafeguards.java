@@ -31,7 +31,7 @@ record AsyncSafeguards(Replication node) implements Safeguards {
 
   @Override
   public void start(Position stored, boolean restored) {
-    node.fence.load();
+    node.fence.start();
     node.restart.start(stored, restored);
   }
 

@@ -86,7 +86,7 @@ final class CommitPolicy implements ReplyGate.Policy, PrimarySide.Group {
 
   @Override
   public long leftMs(long sinceMs, long offset) {
-    long timeoutMs = 1000L * Math.max(1, node.settings.minReplicasMaxLagSeconds.getInt());
+    long timeoutMs = node.replyTimeoutMs();
     Leadership current = leadership();
     return current == null
         ? sinceMs + timeoutMs - node.nowMs()

@@ -146,7 +146,13 @@ public final class Fitness {
 
   /** The arguments to append to REPLCONF ACK. */
   List<String> report() {
-    return List.of("DISK", diskState(), "NODE", manager.nodeName());
+    boolean barred =
+        node.lineage.isClustered()
+            ? node.settings.clusterReplicaNoFailover.get()
+            : node.settings.replicaPriority.getInt() == 0;
+    return barred
+        ? List.of("DISK", diskState(), "NODE", manager.nodeName(), "CANDIDATE", "0")
+        : List.of("DISK", diskState(), "NODE", manager.nodeName());
   }
 
   private String diskState() {
@@ -170,7 +176,7 @@ public final class Fitness {
 
   /** A replica's {@link #report} has arrived. */
   void reported(Session session, String disk, String name) {
-    if (node.role.isReplica() || !node.primary.isReplica(session)) {
+    if (node.role.isReplica()) {
       return;
     }
     long nowMs = node.nowMs();

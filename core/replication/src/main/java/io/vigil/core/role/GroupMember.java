@@ -173,7 +173,9 @@ public final class GroupMember {
       node.repair.finish();
     }
     node.repair.finishIfSynced();
+    node.epochFile.load();
     safeguards.start(stored, restored);
+    node.inSync.start();
     node.consensus().start();
     node.backlogFile.load(stored);
     node.handOver.resume(restored);
@@ -246,6 +248,7 @@ public final class GroupMember {
       throw refusal(RefusedSync.STALE_PRIMARY, "this node restarted with less data than you hold");
     }
     refuseWhileBehind();
+    node.inSync.checkRival(theirs);
     node.safeguards().admitted();
     if (node.replica.isAheadOfPrimary()) {
       replica.expedite();

@@ -3,63 +3,50 @@ package io.vigil.core.role;
 import io.vigil.core.env.Timers.Timer;
 import io.vigil.core.propagation.InSyncSet;
 import io.vigil.core.propagation.Position;
+import io.vigil.core.propagation.ReplicationStream;
 import io.vigil.core.replication.primary.Replica;
-import io.vigil.core.session.ClientPause;
+import io.vigil.core.spec.CommandError;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 
 /**
- * The replicas that a write waits for under {@code vigil-min-replicas-to-answer auto}: all that
- * could take over. The <em>managers</em>, which are the Sentinels or the cluster's other primaries,
- * promote only members of the published {@link InSyncSet}.
+ * Runs the {@link InSyncRule} under {@code vigil-min-replicas-to-answer auto}: it admits the
+ * replicas that keep up, removes those that are late, and passes the set to the <em>managers</em>,
+ * which are the Sentinels or the cluster's other primaries.
  *
- * <pre>
- *   OUTSIDE --keeps up--> MEMBER --late--> LEAVING --the managers have recorded that--> OUTSIDE
- *                           ^-----keeps up-----'
- * </pre>
- *
- * <p>Writes wait for a replica from before it is published as a member until after its removal is
- * recorded. So a primary that a partition has isolated acknowledges nothing, and one that has only
- * lost a replica pauses briefly.
+ * <p>Its timers decide only when to ask the managers and when to refuse clients. None of them
+ * releases a reply.
  */
 public final class InSyncReplicas {
+  /** What the operator can do about a primary that waits for its managers. */
+  static final String REMEDY =
+      "Bring them back, or accept the risk of losing writes with CONSISTENCY ACCEPT-LOSS";
+
   /** How long a write waits for a replica once another has it. */
   private static final long LATE_MS = 250;
 
   /** The same while no replica has it: without any member, there is no failover. */
-  private static final long ALL_LATE_MS = 1_000;
+  private static final long ALL_LATE_MS = 400;
 
   /** Waits are counted in ticks, so that a stall of this process makes no replica late. */
   private static final long TICK_MS = 50;
 
-  private static final long IDLE_ACK_PERIOD_MS = 1_000;
-  private static final long REPEAT_MS = 250;
+  /** An idle replica acknowledges this often, and one without a link dials this often. */
+  private static final long PERIOD_MS = 1_000;
 
   /** Managers that can be reached have replied by then. */
   private static final long STUCK_MS = 2_000;
 
   private static final long NEVER = Long.MIN_VALUE / 2;
 
-  private enum State {
-    OUTSIDE,
-    MEMBER,
-    LEAVING
-  }
-
-  private final class Follower {
+  private final class Follower implements InSyncRule.Copy {
     final String name;
 
-    /** Its latest link, which may be closed; null for the replicas that have never attached. */
+    /** Its latest link, which may be closed. */
     Replica link;
 
-    State state = State.OUTSIDE;
-    long joinedAt;
-
-    /** The first version of the set that lacks it. */
-    long leftIn;
+    /** False if its configuration forbids its promotion. */
+    boolean isCandidate;
 
     /** The offset that it is to acknowledge next: as a member, or to show that it keeps up. */
     long owed;
@@ -71,9 +58,14 @@ public final class InSyncReplicas {
       this.name = name;
     }
 
-    boolean has(long offset) {
-      return link != null
-          && link.acknowledgedOffset() >= offset
+    @Override
+    public String name() {
+      return name;
+    }
+
+    @Override
+    public boolean has(long offset) {
+      return link.acknowledgedOffset() >= offset
           && link.isOnline()
           && !link.takesFullSync()
           && node.stream.isActive();
@@ -81,21 +73,23 @@ public final class InSyncReplicas {
   }
 
   private final Replication node;
+  private final InSyncRule rule = new InSyncRule();
   private final List<Follower> followers = new ArrayList<>();
   private Runnable announce = () -> {};
+  private boolean managed;
 
-  /** Null until the managers have said. */
-  private Boolean managed;
+  /** The next run of this node will know that it is bound, and will number its sets higher. */
+  private boolean recorded;
 
-  private boolean active;
-  private InSyncSet published = InSyncSet.NONE;
-  private long highestVersion;
   private long lastWrite;
   private long lastWriteMs = NEVER;
-  private long roleChangedMs = NEVER;
+  private long beganMs;
 
-  /** For how long some replica has been leaving. */
-  private long leavingMs;
+  /** Above the epochs of the replicas that were refused because they may have been promoted. */
+  private long leastEpoch;
+
+  /** For how long writes have been impossible without the managers. */
+  private long stuckMs;
 
   private Timer timer;
 
@@ -104,18 +98,46 @@ public final class InSyncReplicas {
   /** True if replies to writes wait for these replicas, or for a configured number. */
   boolean areAwaited;
 
-  /** True once a removal has taken so long that this primary is probably cut off. */
-  boolean isStuck;
+  /** True while this primary refuses clients, because it may have been replaced. */
+  boolean isCutOff;
 
   InSyncReplicas(Replication node) {
     this.node = node;
   }
 
+  /** The data and the {@link EpochFile} are loaded. */
+  void start() {
+    rule.numberFrom(node.epochFile.firstVersion);
+    node.sentinels.start();
+    begin();
+    if (managed || node.lineage.isClustered()) {
+      record();
+    }
+  }
+
+  /** Saves the {@link EpochFile}. The managers get no set before that has been done once. */
+  void record() {
+    node.epochFile.save(
+        () -> {
+          recorded = true;
+          announce();
+        });
+  }
+
   // ---- for the managers
 
-  /** {@code action} sends the set to the managers. It repeats while a removal is not recorded. */
+  /** {@code action} sends the set to the managers. It repeats until they have confirmed that. */
   public void onAnnounce(Runnable action) {
     announce = action;
+  }
+
+  private void announce() {
+    if (rule.isPublished()) {
+      node.env.timers().schedule(0, announce);
+    }
+    if (rule.awaitsManagers()) {
+      startTicking();
+    }
   }
 
   /** True if the directive and the mode leave the choice to this class. */
@@ -125,7 +147,7 @@ public final class InSyncReplicas {
         && !node.consensus().takesPart();
   }
 
-  /** Says whether all managers, and all nodes that they know, observe an in-sync set. */
+  /** Says whether this node has managers, all of which observe an in-sync set. */
   public void managed(boolean value) {
     managed = value;
     refresh();
@@ -133,68 +155,126 @@ public final class InSyncReplicas {
 
   /** {@link InSyncSet#NONE} until this primary has a replica or a write. */
   public InSyncSet published() {
-    return published;
+    return recorded || !rule.isBound() ? rule.published() : InSyncSet.NONE;
   }
 
-  /** A manager has this version. One from an earlier run stands until it is outdated. */
+  /** A manager accepts only versions above this one. */
   public void seen(long version) {
-    highestVersion = Math.max(highestVersion, version);
-    boolean outdated = published.version() > 0 || (managed != null && !active);
-    if (version > published.version() && outdated && !node.role.isReplica()) {
-      publish();
-      followers.forEach(each -> each.leftIn = published.version());
+    if (!node.role.isReplica() && !node.restart.isLoading() && rule.seen(version)) {
+      announce();
     }
   }
 
-  /** No election can succeed any more without a manager that has at least this version. */
-  public void recorded(long version) {
-    boolean changed = false;
+  /**
+   * A quorum of the managers has stored the {@link #published} set, and names this primary in the
+   * configuration of {@code epoch}.
+   */
+  public void confirmed(long epoch) {
+    if (!rule.awaitsManagers()) {
+      return;
+    }
+    // A node that was promoted in vain must never pass for the one with the newer data.
+    node.lineage.raiseEpoch(Math.max(leastEpoch, epoch > node.lineage.epoch() ? epoch + 1 : 0));
     for (Follower each : followers) {
-      if (each.state == State.LEAVING && each.leftIn <= version) {
-        each.state = State.OUTSIDE;
-        changed = true;
-        if (each.link != null) {
-          node.log().warning("Replica " + each.name + " is out of sync: writes go on without it.");
-        }
+      if (rule.awaits(each) && !rule.isMember(each)) {
+        node.log().warning("Replica " + each.name + " is out of sync: writes go on without it.");
       }
     }
-    if (changed) {
-      followers.removeIf(each -> each.state == State.OUTSIDE && !isAttached(each));
-      leavingFor(leavingMs);
-      node.gate.release();
+    rule.confirmed();
+    stuckFor(0);
+    node.gate.release();
+  }
+
+  /** Under Sentinel, the set's version has the epoch. */
+  void confirmed() {
+    confirmed(rule.epoch());
+  }
+
+  /** Another node may have been promoted: writes wait until the managers confirm this one. */
+  public void doubt() {
+    if (rule.isBound()) {
+      rule.doubt();
+      announce();
     }
   }
 
-  /** True while writes wait for the managers to record a removal. */
-  boolean isLeaving() {
-    return followers.stream().anyMatch(each -> each.state == State.LEAVING);
+  /**
+   * Refuses the PSYNC of a replica that may have writes of the true primary: one of a later epoch,
+   * or one that would have to discard writes of this epoch. While this primary is unconfirmed, any
+   * epoch counts.
+   */
+  void checkRival(Position theirs) {
+    if (!rule.isBound() || !theirs.has(Position.PROTECTED)) {
+      return;
+    }
+    ReplicationStream stream = node.stream;
+    boolean included =
+        theirs.replicationId().equals(stream.id())
+            || (theirs.replicationId().equals(stream.secondId())
+                && theirs.offset() < stream.secondIdLimit());
+    long epoch = node.lineage.epoch();
+    boolean rivals =
+        (theirs.epoch() == epoch || rule.isUnconfirmed()) && !node.restart.holdsClients();
+    if (theirs.epoch() > epoch || (rivals && !included)) {
+      if (theirs.epoch() >= leastEpoch || !rule.awaitsManagers()) {
+        leastEpoch = Math.max(leastEpoch, theirs.epoch() + 1);
+        doubt();
+      }
+      throw new CommandError("NOMASTERLINK Can't SYNC until the managers confirm this primary");
+    }
   }
 
-  private void leavingFor(long durationMs) {
-    leavingMs = isLeaving() ? durationMs : 0;
-    isStuck = leavingMs >= STUCK_MS;
+  /** CONSISTENCY ACCEPT-LOSS outside strong mode; false if this node waits for no manager. */
+  boolean acceptLoss() {
+    if (!managed || !isAutomatic()) {
+      return false;
+    }
+    boolean waited = rule.awaitsManagers() || node.restart.isBehind();
+    if (waited) {
+      node.log().warning("By operator request, writes go on without the managers' confirmation.");
+      node.restart.acceptLoss();
+      confirmed();
+    }
+    return node.sentinels.forgetAbsent() || waited;
+  }
+
+  /** REPLICAOF NO ONE, where it makes a node serve, is an operator's order too. */
+  void promotedByOperator() {
+    if (rule.isBound()) {
+      publish();
+      acceptLoss();
+    }
   }
 
   // ---- for the commit rule
 
   boolean isActive() {
-    return active;
+    return rule.isBound();
   }
 
   int count() {
-    return (int) followers.stream().filter(each -> each.state == State.MEMBER).count();
+    return rule.memberCount();
+  }
+
+  /** True once writes have waited for the managers for longer than a confirmation takes. */
+  boolean isStuck() {
+    return stuckMs >= LATE_MS;
+  }
+
+  boolean mayAcknowledge(long offset) {
+    return rule.mayAcknowledge(offset);
   }
 
   /** The reply to a write waits for {@code offset}. */
   void wrote(long offset, long nowMs) {
-    if (active) {
-      boolean wasIdle = nowMs - lastWriteMs > ALL_LATE_MS;
+    if (rule.isBound()) {
+      boolean wasIdle = nowMs - lastWriteMs > PERIOD_MS;
       lastWrite = offset;
       lastWriteMs = nowMs;
-      if (published.isAsynchronous()) {
+      if (!rule.isPublished()) {
         publish();
       }
-      if ((timer == null || wasIdle) && !allHave(offset)) {
+      if ((timer == null || wasIdle) && !rule.mayAcknowledge(offset)) {
         beginWait(nowMs);
       }
     }
@@ -203,93 +283,61 @@ public final class InSyncReplicas {
   /** A replica that went silent while nothing was written has already had its time. */
   private void beginWait(long nowMs) {
     for (Follower each : followers) {
-      if (each.state == State.MEMBER) {
+      if (rule.isMember(each)) {
         each.owed = lastWrite;
-        each.lateMs = Math.max(0, nowMs - each.link.lastHeardMs() - IDLE_ACK_PERIOD_MS);
+        each.lateMs = Math.max(0, nowMs - each.link.lastHeardMs() - PERIOD_MS);
       }
     }
     removeLate();
     startTicking();
   }
 
-  boolean allHave(long offset) {
-    for (int i = 0; i < followers.size(); i++) {
-      Follower each = followers.get(i);
-      if (each.state != State.OUTSIDE && !each.has(offset) && !isExcused(each)) {
-        return false;
-      }
-    }
-    return true;
-  }
-
-  /** The managers record nothing during a planned failover, whose successor gets every write. */
-  private boolean isExcused(Follower follower) {
-    return follower.state == State.LEAVING
-        && node.sessions.pause().isActive(ClientPause.Purpose.FAILOVER)
-        && count() > 0;
-  }
-
   // ---- replicas come and go
+
+  private boolean isWanted() {
+    return managed && isAutomatic() && !node.role.isReplica();
+  }
 
   /** Call after a change of the directive or the mode. */
   public void refresh() {
-    boolean wanted =
-        Boolean.TRUE.equals(managed)
-            && isAutomatic()
-            && !node.role.isReplica()
-            && node.primary.replicas().stream().noneMatch(InSyncReplicas::isStock);
-    areAwaited = wanted || node.settings.vigilMinReplicasToAnswer.getInt() > 0;
-    if (wanted == active) {
-      return;
+    if (isWanted() != rule.isBound()) {
+      String verb = isWanted() ? "now" : "no longer";
+      node.log().notice("Replies to writes " + verb + " wait for the replicas that are in sync.");
+      begin();
+      if (!rule.isBound()) {
+        publish();
+        node.gate.release();
+      }
     }
-    clear();
-    active = wanted;
-    if (active) {
-      node.log().notice("Replies to writes now wait for the replicas that are in sync.");
-      lastWrite = node.stream.offset();
-      node.primary.replicas().forEach(this::follow);
-    } else {
-      node.log().notice("Replies to writes no longer wait for the replicas that are in sync.");
-      publish();
-      node.gate.release();
-    }
+    areAwaited = rule.isBound() || node.settings.vigilMinReplicasToAnswer.getInt() > 0;
   }
 
-  /** A tool that reads the stream names no port, and is no node of the deployment. */
-  private static boolean isStock(Replica link) {
-    return link.position() == null && link.listeningPort() != 0;
-  }
-
-  void roleChanged() {
-    clear();
-    active = false;
-    published = InSyncSet.NONE;
-    roleChangedMs = node.nowMs();
-    refresh();
-  }
-
-  private void clear() {
+  /** The node starts, or has a new role. */
+  void begin() {
+    rule.begin(isWanted());
     followers.clear();
-    leavingFor(0);
+    stuckFor(0);
+    leastEpoch = 0;
+    lastWrite = node.stream.offset();
     lastWriteMs = NEVER;
+    beganMs = node.nowMs();
     Timer.cancelIfSet(timer);
     timer = null;
-  }
-
-  /** A replica's PSYNC was accepted. */
-  void attached(Replica link) {
+    node.primary.replicas().forEach(this::attached);
     refresh();
-    if (active && !link.isObserver()) {
-      follow(link);
-    }
   }
 
-  private void follow(Replica link) {
+  /** A replica's PSYNC was accepted. Redis and Valkey send no position, and are never members. */
+  void attached(Replica link) {
     String name = node.lineage.isClustered() ? link.clusterNodeId() : link.name();
-    if (link.position() == null || name == null || !InSyncSet.isName(name)) {
+    if (!rule.isBound()
+        || link.isObserver()
+        || link.position() == null
+        || name == null
+        || !InSyncSet.isName(name)) {
       return;
     }
-    followers.removeIf(each -> each.state == State.OUTSIDE && !isAttached(each));
+    followers.removeIf(each -> !rule.awaits(each) && each.link.session().isClosing());
     Follower follower =
         followers.stream().filter(each -> each.name.equals(name)).findFirst().orElse(null);
     if (follower == null) {
@@ -297,35 +345,47 @@ public final class InSyncReplicas {
       followers.add(follower);
     }
     follower.link = link;
+    follower.isCandidate = link.position().has(Position.CANDIDATE);
     follower.probedMs = NEVER;
     // While nothing is written it joins at once, so that it can take over as soon as it has synced.
     // Not if its offset is still that of other data.
     boolean comparable = link.isOnline() || !link.position().has(Position.SYNCED);
-    if (follower.state != State.MEMBER && comparable && node.nowMs() - lastWriteMs > LATE_MS) {
+    if (isOutside(follower) && comparable && node.nowMs() - lastWriteMs > LATE_MS) {
       admit(follower);
     }
   }
 
-  private static boolean isAttached(Follower follower) {
-    return follower.link != null && !follower.link.session().isClosing();
+  private boolean isOutside(Follower follower) {
+    return follower.isCandidate && !rule.isMember(follower);
+  }
+
+  /** Once a second, each replica says whether its configuration lets it be promoted. */
+  void reported(Replica link, boolean isCandidate) {
+    for (Follower each : followers) {
+      if (each.link == link) {
+        each.isCandidate = isCandidate;
+      }
+    }
+    removeLate();
+    acknowledged();
   }
 
   /** Some replica has sent an acknowledgement. */
   void acknowledged() {
     for (int i = 0; i < followers.size(); i++) {
       Follower each = followers.get(i);
-      if (each.state != State.MEMBER && isAttached(each) && each.has(0)) {
+      if (isOutside(each) && !each.link.session().isClosing() && each.has(0)) {
         probe(each);
       }
     }
-    if (active && published.isAsynchronous() && isSettled() && count() > 0) {
+    if (!rule.isPublished() && count() > 0 && isSettled()) {
       publish();
     }
   }
 
-  /** After a promotion, a set would needlessly rule out the replicas that are about to attach. */
+  /** An earlier first set would needlessly rule out the replicas that are about to attach. */
   private boolean isSettled() {
-    return node.nowMs() - roleChangedMs >= ALL_LATE_MS;
+    return node.nowMs() - beganMs >= PERIOD_MS && !node.restart.holdsClients();
   }
 
   /** Admits a replica that has all writes, or has acknowledged the last probe in time. */
@@ -342,14 +402,12 @@ public final class InSyncReplicas {
   }
 
   private void admit(Follower follower) {
-    if (follower.state == State.OUTSIDE) {
-      follower.joinedAt = lastWrite;
+    if (!rule.awaits(follower)) {
       node.log().notice("Replica " + follower.name + " is in sync: writes wait for it.");
     }
-    follower.state = State.MEMBER;
+    rule.admit(follower, lastWrite);
     expectLastWrite(follower);
-    leavingFor(leavingMs);
-    if (!published.isAsynchronous() || isSettled()) {
+    if (rule.isPublished() || isSettled()) {
       publish();
     }
     if (node.gate.heldCount() > 0) {
@@ -363,7 +421,26 @@ public final class InSyncReplicas {
     member.lateMs = 0;
   }
 
+  private void publish() {
+    rule.publish();
+    announce();
+  }
+
   // ---- late replicas
+
+  /** Once a second. A primary that takes no writes must also notice that it is cut off. */
+  void review() {
+    refresh();
+    if (managed && isAutomatic() && !node.lineage.isClustered()) {
+      node.lineage.sentinelIntroduced();
+      if (rule.isBound() && node.sentinels.haveEndedLeases()) {
+        if (!rule.isPublished() && isSettled()) {
+          publish();
+        }
+        startTicking();
+      }
+    }
+  }
 
   private void startTicking() {
     if (timer == null) {
@@ -373,71 +450,66 @@ public final class InSyncReplicas {
 
   private void tick() {
     timer = null;
+    boolean anyLate = false;
+    boolean stuck = rule.isUnconfirmed() && rule.isPublished();
     for (Follower each : followers) {
-      if (each.state == State.MEMBER && each.has(each.owed)) {
-        expectLastWrite(each);
-      } else if (each.state == State.MEMBER && isAwaited(each)) {
-        each.lateMs += TICK_MS;
+      if (rule.awaits(each)) {
+        countLateness(each);
+        anyLate |= each.lateMs > 0;
+        stuck |= each.lateMs > 0 && !rule.isMember(each);
       }
     }
     removeLate();
-    if (isLeaving()) {
-      leavingFor(leavingMs + TICK_MS);
-      if (leavingMs % REPEAT_MS == 0) {
-        announce.run();
-      }
+    stuckFor(stuck ? stuckMs + TICK_MS : 0);
+    if (rule.awaitsManagers() && stuckMs % (stuckMs < STUCK_MS ? 2 * TICK_MS : PERIOD_MS) == 0) {
+      announce.run();
     }
     node.gate.release();
-    if (active && (isLeaving() || !allHave(lastWrite))) {
+    if (anyLate || stuck || (lastWriteMs != NEVER && !rule.mayAcknowledge(lastWrite))) {
       startTicking();
     }
   }
 
-  /** False for a replica that is still syncing the data of an idle primary. */
-  private boolean isAwaited(Follower member) {
-    return lastWrite > member.joinedAt || (lastWriteMs != NEVER && node.gate.heldCount() > 0);
+  private void countLateness(Follower follower) {
+    boolean lost =
+        node.nowMs() - follower.link.lastHeardMs() > STUCK_MS && node.sentinels.haveEndedLeases();
+    if (follower.has(follower.owed) && !lost) {
+      expectLastWrite(follower);
+    } else if (lost || lastWriteMs != NEVER) {
+      follower.lateMs += TICK_MS;
+    }
+  }
+
+  private void stuckFor(long durationMs) {
+    stuckMs = durationMs;
+    long limitMs = node.sentinels.haveEndedLeases() ? STUCK_MS : node.replyTimeoutMs();
+    if (stuckMs >= limitMs && !isCutOff) {
+      node.log().warning("This primary serves no data: " + problem() + ". " + REMEDY + ".");
+    }
+    isCutOff = stuckMs >= limitMs || (isCutOff && stuckMs > 0);
+  }
+
+  /** Why a primary that {@link #isCutOff} serves no data. */
+  String problem() {
+    return "it may have been replaced, and too few "
+        + (node.lineage.isClustered() ? "other primaries" : "Sentinels")
+        + " confirm its replicas";
   }
 
   private void removeLate() {
-    List<Follower> late =
-        followers.stream().filter(each -> each.state == State.MEMBER && isLate(each)).toList();
-    if (!late.isEmpty()) {
-      late.forEach(each -> each.state = State.LEAVING);
-      publish();
-      late.forEach(this::markLeaving);
+    for (Follower each : followers.stream().filter(this::mustLeave).toList()) {
+      rule.remove(each);
+      each.probedMs = NEVER;
+      announce();
     }
   }
 
-  private boolean isLate(Follower member) {
+  private boolean mustLeave(Follower member) {
     boolean anotherHasIt =
-        followers.stream().anyMatch(each -> each.state == State.MEMBER && each.has(member.owed));
-    return (member.link.takesFullSync() && isAwaited(member))
-        || member.lateMs >= (anotherHasIt ? LATE_MS : ALL_LATE_MS);
-  }
-
-  private void markLeaving(Follower follower) {
-    follower.state = State.LEAVING;
-    follower.leftIn = published.version();
-    follower.probedMs = NEVER;
-  }
-
-  private void publish() {
-    boolean first = active && published.isAsynchronous();
-    Map<String, Long> members = new LinkedHashMap<>();
-    for (Follower each : followers) {
-      if (each.state == State.MEMBER) {
-        members.put(each.name, each.joinedAt);
-      }
-    }
-    highestVersion = Math.max(highestVersion + 1, node.env.clock().wallMs());
-    published = new InSyncSet(highestVersion, active ? Collections.unmodifiableMap(members) : null);
-    if (first) {
-      // Until the managers have a set, they would promote a replica that has never attached here.
-      Follower unknown = new Follower("");
-      followers.add(unknown);
-      markLeaving(unknown);
-      startTicking();
-    }
-    node.env.timers().schedule(0, announce);
+        followers.stream().anyMatch(each -> rule.isMember(each) && each.has(member.owed));
+    return rule.isMember(member)
+        && (!member.isCandidate
+            || (member.link.takesFullSync() && node.gate.heldCount() > 0)
+            || member.lateMs >= (anotherHasIt ? LATE_MS : ALL_LATE_MS));
   }
 }

@@ -107,6 +107,7 @@ public final class NodeRole implements Role {
     boolean leads = cause.target() == State.PRIMARY;
     boolean changes = leads ? isReplica() : cause.has(Step.REDIAL) || !follows(source);
     boolean unfinished = state == State.CATCHING_UP && !leads;
+    boolean ordered = cause.has(Step.ACCEPT_LOSS) && (changes || node.restart.isBehind());
     if (cause.has(Step.CANCEL_RESTORE)) {
       node.takeover.cancel();
     }
@@ -129,8 +130,12 @@ public final class NodeRole implements Role {
       Invariant.check(
           leftGroup || node.lineage.epoch() >= epoch, "a role change has set the epoch back");
       updateRecord(cause);
+
     } else if (unfinished && cause.has(Step.FINISH_ORDER)) {
       state = State.REPLICA;
+    }
+    if (ordered) {
+      node.inSync.promotedByOperator();
     }
     finish(cause, changes || unfinished);
     checkInvariants();
@@ -139,7 +144,7 @@ public final class NodeRole implements Role {
 
   private void updateRecord(Cause cause) {
     if (cause.has(Step.RECORD_ROLE)) {
-      node.roleRecord.failedOver();
+      node.roleRecord.save();
     } else if (!cause.has(Step.KEEP_RECORD)) {
       node.roleRecord.clear();
     }
@@ -190,8 +195,7 @@ public final class NodeRole implements Role {
   private void announce() {
     node.lease.roleChanged();
     node.gate.abandon("the role changed before its writes were acknowledged");
-    node.sentinels.roleChanged();
-    node.inSync.roleChanged();
+    node.inSync.begin();
     node.stall.end();
     listener.run();
     node.consensus().roleChanged();

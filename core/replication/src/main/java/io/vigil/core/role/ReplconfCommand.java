@@ -135,8 +135,11 @@ final class ReplconfCommand {
       if (more + 3 >= in.count()) {
         return;
       }
-      if (in.is(more, "DISK") && in.is(more + 2, "NODE")) {
+      if (in.is(more, "DISK") && in.is(more + 2, "NODE") && primary.isReplica(in.session())) {
         node.fitness.reported(in.session(), in.text(more + 1), in.text(more + 3));
+        boolean barred =
+            more + 5 < in.count() && in.is(more + 4, "CANDIDATE") && in.is(more + 5, "0");
+        node.inSync.reported(primary.of(in.session()), !barred);
       } else if (in.is(more, "USAGE") && primary.isReplica(in.session())) {
         node.readReports.accept(in.text(more + 1), in.text(more + 3));
       } else if (in.is(more, "GRAPH")
@@ -227,7 +230,7 @@ final class ReplconfCommand {
     boolean states = address != null && !node.lineage.isClustered();
     if (states) {
       node.sentinels.heard(
-          in.session(), new SentinelQuorum.Statement(sentinel, address, needed, version));
+          sentinel, new SentinelQuorum.Statement(in.session(), address, needed, version));
     }
     ReplyWriter reply = in.reply();
     reply.array(states ? 3 : 2);

@@ -67,6 +67,7 @@ public final class Replication {
   Consumer<Invocation> sharedChecks;
   Consumer<Invocation> sharedFiles;
   private Runnable afterRelease;
+  final EpochFile epochFile;
   final Fence fence;
   final RestoreByCopy copied = new RestoreByCopy(this);
   final RestoreTakeover takeover = new RestoreTakeover(this);
@@ -145,7 +146,8 @@ public final class Replication {
     lineage = replica.lineage();
     lineage.countChanges(execution.changes());
     restart = new RestartCheck(this, execution.changes());
-    fence = new Fence(env, settings, role, replica);
+    epochFile = new EpochFile(env, settings);
+    fence = new Fence(env, epochFile, role, replica);
     roleSwitch =
         new RoleSwitch(
             env,
@@ -294,9 +296,18 @@ public final class Replication {
     consensus.steady.disturb();
   }
 
-  /** True while replies wait for this node's fsync or its in-sync replicas, and need its role. */
+  /**
+   * True while replies wait for this node's fsync or its in-sync replicas, and need its role. A
+   * hand-over does not wait for the managers, who confirm nothing during one.
+   */
   public boolean holdsReplies() {
-    return gate.heldCount() > 0 && (inSync.isActive() || aof.owesSync(aof.mark()));
+    return gate.heldCount() > 0
+        && ((inSync.isActive() && !inSync.isStuck()) || aof.owesSync(aof.mark()));
+  }
+
+  /** How long a reply waits for replicas before it becomes INDOUBT. */
+  long replyTimeoutMs() {
+    return 1000L * Math.max(1, settings.minReplicasMaxLagSeconds.getInt());
   }
 
   /**

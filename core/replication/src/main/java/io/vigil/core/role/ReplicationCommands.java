@@ -88,7 +88,7 @@ public final class ReplicationCommands {
         waitSpec(),
         waitAofSpec(),
         failoverSpec(),
-        new ConsistencyCommand(node.consensus()).spec());
+        new ConsistencyCommand(node.consensus(), node.inSync::acceptLoss).spec());
   }
 
   // ---- PSYNC and SYNC

@@ -144,6 +144,11 @@ public final class RestartCheck {
     return state == State.BEHIND;
   }
 
+  /** True while a replica may still turn out to have more data, or has. */
+  boolean holdsClients() {
+    return state == State.LOADING || state == State.WAITING || state == State.BEHIND;
+  }
+
   /** True while {@link #expect} has an effect. */
   public boolean isPending() {
     return state == State.UNCHECKED || state == State.WAITING;

@@ -5,9 +5,10 @@ import io.vigil.core.persist.store.MarkerFile;
 import io.vigil.core.persist.store.Sidecar;
 
 /**
- * Carries the outcome of a FAILOVER without a manager through restarts. The configuration may be
- * read-only or on the command line, so the record names the configured role that it overrides. It
- * ends once the operator sets another role, by a command or in the configuration.
+ * Carries the outcome of FAILOVER or REPLICAOF NO ONE without a manager through restarts. The
+ * configuration may be read-only or on the command line, so the record names the configured role
+ * that it overrides. It ends once the operator sets another role, by a command or in the
+ * configuration.
  */
 public final class RoleRecord {
   private static final String PRIMARY = "primary";
@@ -42,14 +43,15 @@ public final class RoleRecord {
     Address source = Address.parse(roles[1]);
     node.log()
         .notice(
-            "FAILOVER has made this node "
-                + (source == null ? "the primary" : "a replica of " + source)
+            (source == null
+                    ? "FAILOVER or REPLICAOF NO ONE has made this node the primary"
+                    : "FAILOVER has made this node a replica of " + source)
                 + ", which overrides its configured role until the next REPLICAOF.");
     return source;
   }
 
-  /** FAILOVER has given this node its present role. */
-  void failedOver() {
+  /** One of those commands has given this node its present role. */
+  void save() {
     String role = text(node.role.primary());
     if (role.equals(configured) || node.lineage.isManaged()) {
       clear();

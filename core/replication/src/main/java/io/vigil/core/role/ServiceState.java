@@ -80,7 +80,7 @@ public final class ServiceState implements Obstacle.Source {
   /** Why a read would be refused now, or null. */
   public Obstacle forReads() {
     Obstacle first = forWrites();
-    if (first != null && first.compareTo(Obstacle.STALE) <= 0) {
+    if (first == Obstacle.NO_LEASE || (first != null && first.compareTo(Obstacle.STALE) <= 0)) {
       return first;
     }
     if (awaitsFirstSync()) {
@@ -135,6 +135,7 @@ public final class ServiceState implements Obstacle.Source {
     return switch (obstacle) {
       case NO_QUORUM -> node.consensus().problem();
       case STALE -> linkProblem();
+      case NO_LEASE -> node.inSync.isCutOff ? node.inSync.problem() : obstacle.explanation;
       case IMPORTING -> isRestoring() ? "a restore has not finished" : obstacle.explanation;
       default -> obstacle.explanation;
     };
@@ -208,9 +209,7 @@ public final class ServiceState implements Obstacle.Source {
       // A local write would become part of the data if a voter were elected.
       case READ_ONLY ->
           node.role.isReplica() && (node.settings.replicaReadOnly.get() || mirrorsExactly());
-      case NO_LEASE ->
-          (!node.lease.isHeld() || (node.inSync.isStuck && node.sentinels.haveEndedLeases()))
-              && !node.role.isReplica();
+      case NO_LEASE -> lacksLease();
       case UNCONFIRMED -> node.stall.isChecking();
       case TOO_FEW_REPLICAS -> !node.primary.hasEnoughReplicas();
       case CLUSTER_DOWN -> !clusterIsUp.getAsBoolean();
@@ -223,9 +222,23 @@ public final class ServiceState implements Obstacle.Source {
 
   @Override
   public String error(Obstacle obstacle) {
+    if (obstacle == Obstacle.NO_LEASE && node.inSync.isCutOff) {
+      String code = node.lineage.isClustered() ? "CLUSTERDOWN" : "READONLY";
+      return code
+          + " This master serves no data: "
+          + explain(obstacle)
+          + ". "
+          + InSyncReplicas.REMEDY
+          + ".";
+    }
     return obstacle == Obstacle.DISK_ERROR && !node.persistence.refusesWrites()
         ? "MISCONF Errors writing to the AOF file: " + node.aof.failure()
         : obstacle.error;
+  }
+
+  /** This primary may have been replaced, so it serves neither writes nor reads. */
+  public boolean lacksLease() {
+    return (node.inSync.isCutOff || !node.lease.isHeld()) && !node.role.isReplica();
   }
 
   public boolean isLoading() {

@@ -198,5 +198,6 @@ record SyncPolicy(Replication node) implements ReplicaGroup {
   @Override
   public void tick() {
     node.repair.finishIfSynced();
+    node.inSync.review();
   }
 }

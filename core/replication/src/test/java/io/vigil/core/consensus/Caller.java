@@ -36,7 +36,7 @@ final class Caller {
   Caller(Trace trace) {
     this.trace = trace;
     requests = new ConsensusRequests(trace.node);
-    table.add(new ConsistencyCommand(trace.node).spec());
+    table.add(new ConsistencyCommand(trace.node, () -> false).spec());
     in =
         new Invocation(
             new Services(

@@ -194,17 +194,23 @@ public record BusMessage(Type type, Header header, Body body) {
     }
   }
 
-  /** The sender's own in-sync set, and the version of the receiver's set that it has recorded. */
-  public record InSyncReport(InSyncSet own, long recorded) {
+  /**
+   * The sender's own in-sync set, and what it knows of the receiver's.
+   *
+   * @param confirmed the version of the receiver's set that it has stored, or 0
+   * @param votedEpoch the last epoch in which it has voted about the receiver's slots
+   */
+  public record InSyncReport(InSyncSet own, long confirmed, long votedEpoch) {
     String encode() {
-      return recorded + " " + own.encode();
+      return confirmed + " " + own.encode() + " " + votedEpoch;
     }
 
     static InSyncReport parse(String text) {
       String[] words = text.split(" ", -1);
+      long voted = words.length < 3 ? 0 : Position.number(words[2]);
       return words.length < 2
           ? null
-          : new InSyncReport(InSyncSet.parse(words[1]), Position.number(words[0]));
+          : new InSyncReport(InSyncSet.parse(words[1]), Position.number(words[0]), voted);
     }
   }
 

@@ -23,7 +23,7 @@ import java.util.function.Supplier;
  * <pre>
  *   Voting, Candidacy, Handover                who replaces a primary
  *   Fencing, ReplicaFence, PendingElections    that the successor has every acknowledged write
- *   InSyncSets                                 which replicas have them without a fence
+ *   InSyncSets, Reelection                     which replicas have them without a fence
  *   RestartRecovery                            a primary that restarted with less data
  *   Upstream, ReplicaMigration                 which node a replica syncs from
  * </pre>
@@ -45,8 +45,10 @@ public final class Failover implements MembershipListener {
   final RestartRecovery recovery;
   final FailoverRecorder recorder;
 
+  final InSyncSets inSync;
+  final Reelection reelection;
+
   private final ClusterContext context;
-  private final InSyncSets inSync;
   private final Voting voting;
   private final ReplicaMigration migration;
 
@@ -74,12 +76,14 @@ public final class Failover implements MembershipListener {
     this.recovery = new RestartRecovery(context, this);
     this.recorder = new FailoverRecorder(context, this);
     this.inSync = new InSyncSets(context, this);
+    this.reelection = new Reelection(context, this);
     this.voting = new Voting(context, this);
     this.migration = new ReplicaMigration(context, this);
   }
 
   /** Call once the data are loaded, before the bus permits a sync. */
   public void start() {
+    inSync.start();
     fence.load();
     if (fence.isActive()) {
       upstream.update();
@@ -89,8 +93,9 @@ public final class Failover implements MembershipListener {
 
   public void tick() {
     recovery.tick();
-    inSync.review();
+    inSync.tick();
     elections.tick();
+    reelection.tick();
     fence.tick();
     fencing.tick();
     upstream.update();
@@ -169,7 +174,7 @@ public final class Failover implements MembershipListener {
     }
   }
 
-  /** Called for each greeting of a peer, before the reply. */
+  /** Called for each greeting of a peer, after its claims. */
   public void greeted(ClusterNode sender, Header header, BusMessage.Extensions extensions) {
     inSync.heard(sender, header, extensions);
   }
@@ -195,6 +200,7 @@ public final class Failover implements MembershipListener {
       candidacy.rivalAsked(sender, message.header().currentEpoch());
     } else if (message.type() == Type.VOTE) {
       candidacy.voted(sender, message.header().currentEpoch());
+      reelection.voted(sender, message.header().currentEpoch());
     } else if (message.type() == Type.HANDOVER && sender.primary() == context.myself()) {
       context.whenFree(() -> handover.asked(sender, link, message.header().has(BusMessage.YIELDS)));
     } else if (message.type() == Type.HANDOVER && sender == context.myself().primary()) {

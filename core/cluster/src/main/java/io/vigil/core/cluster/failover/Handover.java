@@ -118,6 +118,8 @@ final class Handover {
       context.server().resumeWrites(Purpose.FAILOVER);
       if (successor == context.myself().primary()) {
         handedOverMs = context.nowMs();
+      } else {
+        context.server().doubtInSyncSet(); // The successor may have won unnoticed.
       }
     }
     endMs = ClusterNode.NEVER;
@@ -215,10 +217,7 @@ final class Handover {
     successor = replica;
     successorFailed = false;
     successorYields = yields;
-    if (hasInSyncSet()) {
-      // It may get votes unnoticed, and its voters then record no set until this node's next epoch.
-      failover.elections.presume(replica, endMs);
-    }
+
     context.server().pauseWrites(Purpose.FAILOVER, PAUSE_MS);
     context.log().warning("Manual failover requested by replica " + replica + ".");
     if (hasPaused()) {
@@ -226,10 +225,6 @@ final class Handover {
     } else {
       announceOncePaused(replica);
     }
-  }
-
-  private boolean hasInSyncSet() {
-    return !context.server().inSyncSet().isAsynchronous();
   }
 
   /** The other primaries then ping this shard's nodes more often. */
@@ -313,8 +308,7 @@ final class Handover {
       return;
     }
     // The successor requested votes and may have won: what this node wrote now would be lost.
-    boolean lossless = context.waitsForReplicas() || hasInSyncSet();
-    long graceMs = LIMIT_MS + (lossless ? failover.fence.expiryMs() : 0);
+    long graceMs = LIMIT_MS + (context.waitsForReplicas() ? failover.fence.expiryMs() : 0);
     if (failover.elections.includes(successor) && context.nowMs() < endMs + graceMs) {
       context.server().pauseWrites(Purpose.FAILOVER, PAUSE_MS);
     } else {

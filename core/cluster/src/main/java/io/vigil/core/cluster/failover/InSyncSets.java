@@ -14,34 +14,69 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Exchanges the primaries' {@link InSyncSet}s in greetings. A voter records each set and votes only
- * for its members, so a primary may go on without a replica once enough voters have its new set.
+ * Exchanges the primaries' {@link InSyncSet}s in greetings. A voter stores each set and votes only
+ * for its members, so a primary may go on without a replica once enough voters confirm its new set.
+ * A voter confirms nothing while a vote of its own may have elected another node.
  */
 final class InSyncSets {
   private final ClusterContext context;
   private final Failover failover;
 
-  /** The version of this node's set that each peer has recorded. */
-  private final Map<ClusterNode, Long> recorded = new LinkedHashMap<>();
+  /** Each peer's latest report. */
+  private final Map<ClusterNode, InSyncReport> reports = new LinkedHashMap<>();
 
-  /** Peers that would vote for any replica, or cannot be members: Redis, Valkey and Vigil 0.9.0. */
+  /** Each primary's set that nodes.conf has. */
+  private final Map<ClusterNode, InSyncSet> saved = new LinkedHashMap<>();
+
+  private final Set<ClusterNode> saving = new LinkedHashSet<>();
+
+  /** Peers that would vote for any replica: Redis, Valkey and Vigil 0.9.0. */
   private final Set<ClusterNode> unaware = new LinkedHashSet<>();
+
+  /** This node's own epoch that nodes.conf has. */
+  private long savedEpoch;
 
   InSyncSets(ClusterContext context, Failover failover) {
     this.context = context;
     this.failover = failover;
   }
 
-  InSyncReport reportFor(ClusterNode receiver) {
-    boolean isReplaced = receiver.slotCount() == 0 || mayBeReplaced(receiver);
-    long version = isReplaced ? 0 : receiver.inSync().version();
-    return new InSyncReport(context.server().inSyncSet(), version);
+  void start() {
+    savedEpoch = context.myself().configEpoch();
+    review();
   }
 
-  /** True while a vote that this node has given by an older set may still elect a replica. */
-  private boolean mayBeReplaced(ClusterNode primary) {
-    return context.nowMs() - primary.votedMs() < failover.candidacy.timeoutMs()
-        && primary.configEpoch() <= context.map().lastVoteEpoch();
+  /** True if this primary has published a set. */
+  boolean binds() {
+    return !context.server().inSyncSet().isAsynchronous();
+  }
+
+  /** True if a vote of any known voter may have elected another owner of this node's slots. */
+  boolean isVoteOpen() {
+    long epoch = context.myself().configEpoch();
+    return context.myself().hasOpenVote()
+        || voters().stream()
+            .map(reports::get)
+            .anyMatch(each -> each != null && each.votedEpoch() > epoch);
+  }
+
+  /** The other primaries with slots. */
+  List<ClusterNode> voters() {
+    return context.map().primaries().stream().filter(each -> each != context.myself()).toList();
+  }
+
+  /** With this node they are a majority of the primaries. */
+  int confirmationsNeeded() {
+    return (voters().size() + 1) / 2;
+  }
+
+  InSyncReport reportFor(ClusterNode receiver) {
+    boolean confirms =
+        receiver.slotCount() > 0
+            && !receiver.hasOpenVote()
+            && receiver.inSync().equals(saved.get(receiver));
+    long version = confirms ? receiver.inSync().version() : 0;
+    return new InSyncReport(context.server().inSyncSet(), version, receiver.votedEpoch());
   }
 
   void heard(ClusterNode sender, Header header, Extensions extensions) {
@@ -52,11 +87,11 @@ final class InSyncSets {
         sender.inSync(InSyncSet.NONE);
       } else if (report.own().version() > sender.inSync().version()) {
         sender.inSync(report.own());
-        context.file().saveSoon();
       }
-      context.server().inSyncSetSeen(report.recorded());
-      if (report.recorded() > recorded.getOrDefault(sender, 0L)) {
-        recorded.put(sender, report.recorded());
+      save(sender);
+      review();
+      context.server().inSyncSetSeen(report.confirmed());
+      if (!report.equals(reports.put(sender, report))) {
         count();
       }
     } else if (!header.has(BusMessage.READS_POSITION) || extensions.shardId() != null) {
@@ -67,33 +102,74 @@ final class InSyncSets {
     }
   }
 
-  /** Once a tick. A replica prepares too, so that it waits from its promotion on. */
-  void review() {
-    unaware.removeIf(this::isForgotten);
-    recorded.keySet().removeIf(this::isForgotten);
-    ClusterNode shard = context.myself().shardPrimary();
-    context.server().inSyncSetObserved(unaware.isEmpty() && shard != null && shard.slotCount() > 0);
+  private void save(ClusterNode primary) {
+    InSyncSet set = primary.inSync();
+    if (primary.slotCount() == 0
+        || set.equals(saved.getOrDefault(primary, InSyncSet.NONE))
+        || !saving.add(primary)) {
+      return;
+    }
+    context
+        .file()
+        .save(
+            error -> {
+              saving.remove(primary);
+              if (error == null) {
+                saved.put(primary, set);
+                save(primary);
+                failover.gossip.announce(
+                    context.myself().slotCount() > 0 ? List.of(primary) : List.of());
+              }
+            });
   }
 
-  private boolean isForgotten(ClusterNode node) {
-    return context.map().find(node.id()) != node;
+  /** A replica prepares too, so that it waits from its promotion on. */
+  private void review() {
+    ClusterNode shard = context.myself().shardPrimary();
+    boolean allAware = unaware.stream().noneMatch(each -> each.slotCount() > 0);
+    context.server().inSyncSetObserved(allAware && shard != null && shard.slotCount() > 0);
+  }
+
+  void tick() {
+    List.of(unaware, reports.keySet(), saved.keySet())
+        .forEach(nodes -> nodes.removeIf(node -> context.map().find(node.id()) != node));
+    review();
   }
 
   /** The set has changed, or too few voters have it yet. */
   void announce() {
-    failover.gossip.ping(context.map().primaries());
+    failover.gossip.ping(voters());
     count();
   }
 
+  /**
+   * After a restart with an older epoch, this node would give way to one that it has superseded.
+   */
   private void count() {
+    ClusterNode self = context.myself();
+    if (!binds() || self.hasOpenVote()) {
+      return;
+    }
+    long epoch = self.configEpoch();
     long version = context.server().inSyncSet().version();
-    List<ClusterNode> voters = context.map().primaries();
-    long uninformed =
-        voters.stream()
-            .filter(each -> each != context.myself() && recorded.getOrDefault(each, 0L) < version)
+    long confirmations =
+        voters().stream()
+            .map(reports::get)
+            .filter(each -> each != null && each.confirmed() == version)
             .count();
-    if (uninformed <= voters.size() / 2) {
-      context.server().inSyncSetRecorded(version);
+    if (epoch != savedEpoch && saving.add(self)) {
+      context
+          .file()
+          .save(
+              error -> {
+                saving.remove(self);
+                if (error == null) {
+                  savedEpoch = epoch;
+                  count();
+                }
+              });
+    } else if (epoch == savedEpoch && confirmations >= confirmationsNeeded()) {
+      context.server().inSyncSetConfirmed(epoch);
     }
   }
 }

@@ -17,6 +17,7 @@ import java.util.Set;
  * <p>A replica can win, save its epoch and crash before anyone hears of it. On its return that
  * epoch would take the slots and discard everything written since. So once such a replica has
  * failed, and a further node timeout brings no news of a win, the primary takes a higher epoch.
+ * Under an in-sync set, that takes a {@link Reelection} instead.
  */
 final class PendingElections {
   /** The wait for news during a manual failover, when the shard takes no writes meanwhile. */
@@ -47,6 +48,16 @@ final class PendingElections {
   /** True if {@code replica} may have won an election. */
   boolean includes(ClusterNode replica) {
     return deadlines.containsKey(replica);
+  }
+
+  Set<ClusterNode> candidates() {
+    return deadlines.keySet();
+  }
+
+  /** This node has an epoch above any that a candidate has won. */
+  void superseded() {
+    deadlines.clear();
+    failover.handover.endIfSuccessorFailed();
   }
 
   boolean isAnnouncing() {
@@ -88,6 +99,9 @@ final class PendingElections {
   void tick() {
     ClusterNode self = map.myself();
     deadlines.keySet().removeIf(node -> !self.isPrimary() || !self.replicas().contains(node));
+    if (failover.inSync.binds()) {
+      return;
+    }
     long nowMs = context.nowMs();
     var seen = new Snapshot(map, deadlines.keySet(), failover.health.isOk(), quietSinceMs);
     long waitMs =
@@ -107,8 +121,7 @@ final class PendingElections {
         announcing = !announcing && includes(failover.handover.successor());
         quietSinceMs = ClusterNode.NEVER;
         if (!announcing) {
-          deadlines.clear();
-          failover.handover.endIfSuccessorFailed();
+          superseded();
         }
       }
     }

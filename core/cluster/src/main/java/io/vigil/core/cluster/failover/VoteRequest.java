@@ -6,15 +6,15 @@ import io.vigil.core.cluster.bus.BusMessage.Header;
 import io.vigil.core.cluster.topology.ClusterMap;
 import io.vigil.core.cluster.topology.ClusterNode;
 import io.vigil.core.cluster.topology.NodeFlag;
+import io.vigil.core.propagation.InSyncSet;
 import java.util.OptionalInt;
 
 /**
- * A replica's request for a primary's vote.
+ * A request for a primary's vote, by a replica or for a {@link Reelection}.
  *
  * @param admitted see {@link ElectionPolicy#admits}
  * @param steppingDown whether the voter is that replica's primary, and waits to be replaced
  * @param recentMs a vote about that shard after this time rules out its other replicas
- * @param acceptsStaleData whether {@code cluster-replica-validity-factor} is 0
  */
 record VoteRequest(
     ClusterMap map,
@@ -22,8 +22,7 @@ record VoteRequest(
     Header request,
     boolean admitted,
     boolean steppingDown,
-    long recentMs,
-    boolean acceptsStaleData) {
+    long recentMs) {
   enum Answer {
     GRANT,
     OLD_EPOCH,
@@ -48,7 +47,10 @@ record VoteRequest(
     }
     ClusterNode primary = candidate.primary();
     if (candidate.isPrimary()) {
-      return Answer.NOT_A_REPLICA;
+      boolean stays = request.primary() == null && candidate.slotCount() > 0;
+      return !stays
+          ? Answer.NOT_A_REPLICA
+          : takenSlot().isPresent() ? Answer.OUTDATED_SLOTS : Answer.GRANT;
     }
     if (primary == null) {
       return Answer.UNKNOWN_PRIMARY;
@@ -66,7 +68,7 @@ record VoteRequest(
       if (isStray()) {
         return Answer.OTHER_SHARD;
       }
-      if (!acceptsStaleData && lacksAcknowledgedWrites()) {
+      if (!mayTakeOver()) {
         return Answer.NOT_IN_SYNC;
       }
     }
@@ -86,11 +88,27 @@ record VoteRequest(
         && !primary.shardId().equals(candidate.shardId());
   }
 
-  /** A primary that steps down has restarted with less data, and has none to wait for. */
-  private boolean lacksAcknowledgedWrites() {
+  /**
+   * Only a member of the in-sync set may. The set does not bind if the primary has restarted with
+   * less data, and the candidate could catch up with every member. Nor does it bind Redis and
+   * Valkey where no Vigil replica could take over.
+   */
+  private boolean mayTakeOver() {
     ClusterNode primary = candidate.primary();
-    return !primary.has(BusMessage.STEPPING_DOWN)
-        && !primary.inSync().admits(candidate.id()::equals, request.offset());
+    InSyncSet set = primary.inSync();
+    if (set.admits(candidate.id()::equals, request.offset())) {
+      return true;
+    }
+    if (primary.has(BusMessage.STEPPING_DOWN)) {
+      return primary.replicas().stream()
+          .noneMatch(each -> each.isDoubted() && set.members().containsKey(each.id()));
+    }
+    return set.members().isEmpty()
+        && primary.replicas().stream()
+            .noneMatch(
+                each ->
+                    BusMessage.mayBeVigil(each)
+                        && (each == candidate || !each.is(NodeFlag.NO_FAILOVER)));
   }
 
   /** The candidate must know of everybody who has taken one of its slots since. */

@@ -39,8 +39,7 @@ final class Voting {
             request,
             primary == null || failover.policy.admits(primary, request),
             primary == self && failover.recovery.isSteppingDown(),
-            context.nowMs() - PATIENCE_TIMEOUTS * context.timeoutMs(),
-            context.settings().clusterReplicaValidityFactor.get() == 0);
+            context.nowMs() - PATIENCE_TIMEOUTS * context.timeoutMs());
     Log log = context.log();
     if (asked.answer() != VoteRequest.Answer.GRANT) {
       log.warning("Failover auth denied to " + candidate + ": " + asked.objection());
@@ -50,18 +49,23 @@ final class Voting {
       }
       return;
     }
-    if (request.has(BusMessage.KNOWS_SHARD) && !primary.shardId().isEmpty()) {
+    if (primary != null && request.has(BusMessage.KNOWS_SHARD) && !primary.shardId().isEmpty()) {
       // If the winner fails before its next ping, an outdated id would rule out all its replicas.
       candidate.shardId(primary.shardId());
     }
     long epoch = map.recordVote();
-    candidate.primary().voted(candidate, context.nowMs());
+    candidate.shardPrimary().votedEpoch(epoch);
+    if (primary != null) {
+      primary.voted(candidate, context.nowMs());
+    }
     // Made now: the epoch it names must be the one it is for, whatever is heard meanwhile.
     BusMessage vote = failover.outbox.message(BusMessage.Type.VOTE, 0);
     Runnable give =
         () -> {
           log.warning("Failover auth granted to " + candidate + " for epoch " + epoch);
-          failover.recorder.voted(self, candidate);
+          if (primary != null) {
+            failover.recorder.voted(self, candidate);
+          }
           // A vote is sent only once, so not into a connection attempt that may fail.
           boolean inbound = !candidate.isConnected() && failover.bus.inbound(candidate) != null;
           failover.bus.send(

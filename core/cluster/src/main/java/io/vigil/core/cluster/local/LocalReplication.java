@@ -50,12 +50,17 @@ public interface LocalReplication {
   /** The replicas that may replace this primary. */
   InSyncSet inSyncSet();
 
-  /** Says whether this node has slots, in a cluster whose nodes all observe such sets. */
+  /** Says whether this node has slots, in a cluster whose voters all observe such sets. */
   void inSyncSetObserved(boolean value);
 
   /** Another node has this version of that set. */
   void inSyncSetSeen(long version);
 
-  /** Every majority includes a voter that has at least this version. */
-  void inSyncSetRecorded(long version);
+  /**
+   * Every majority includes a voter that has stored that set, and names this node in {@code epoch}.
+   */
+  void inSyncSetConfirmed(long epoch);
+
+  /** Holds the replies to writes until the voters have confirmed a new version of that set. */
+  void doubtInSyncSet();
 }

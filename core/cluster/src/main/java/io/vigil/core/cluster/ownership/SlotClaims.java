@@ -270,6 +270,10 @@ public final class SlotClaims {
       return;
     }
     if (sender.isPrimary()) {
+      ClusterNode successor = map.find(header.primary());
+      if (successor != null && successor.slotCount() == 0 && sender.slotCount() > 0) {
+        successor.inherit(sender);
+      }
       map.releaseAll(sender);
       map.becomeReplica(sender);
       context.changed();

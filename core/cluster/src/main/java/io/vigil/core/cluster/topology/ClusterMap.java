@@ -253,6 +253,9 @@ public final class ClusterMap {
 
   /** Gives a slot to {@code node}, taking it from its owner if it has one. */
   public void reassign(int slot, ClusterNode node) {
+    if (node.slotCount == 0 && owners[slot] != null) {
+      node.inherit(owners[slot]);
+    }
     release(slot);
     assign(slot, node);
   }

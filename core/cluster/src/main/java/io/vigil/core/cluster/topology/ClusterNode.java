@@ -76,6 +76,9 @@ public final class ClusterNode {
 
   private String votedFor = "";
 
+  /** The last epoch in which this node has voted about its slots. Saved in nodes.conf. */
+  long votedEpoch;
+
   /** How far it is in the stream of its shard, as it last said. */
   long offset;
 
@@ -371,6 +374,25 @@ public final class ClusterNode {
 
   public long votedMs() {
     return votedMs;
+  }
+
+  public long votedEpoch() {
+    return votedEpoch;
+  }
+
+  public void votedEpoch(long epoch) {
+    votedEpoch = Math.max(votedEpoch, epoch);
+  }
+
+  /** True while a vote of this node may have elected another owner of its slots. */
+  public boolean hasOpenVote() {
+    return votedEpoch > configEpoch;
+  }
+
+  /** It takes over from {@code former}, and has published no in-sync set yet. */
+  public void inherit(ClusterNode former) {
+    inSync = former.inSync.inherited(0, former.id);
+    votedEpoch(former.votedEpoch);
   }
 
   /** The id of the replica that last got a vote to replace this node. */

@@ -23,8 +23,8 @@ import java.util.StringJoiner;
  * keys leave, and {@code [slot-<-id]} for those whose keys come. In the file further names follow
  * the hostname: {@code ,shard-id=...}; and slots may follow the epochs whose keys are yet to be
  * deleted here, as others serve them: {@code leftovers 12-15,20-20}. A replica may add {@code
- * fences id:epoch,...}, {@code inSync-id set} and {@code formerGroup id}. Redis skips variables
- * that it lacks.
+ * fences id:epoch,...}, {@code inSync-id set}, {@code voted-id epoch} and {@code formerGroup id}.
+ * Redis skips variables that it lacks.
  */
 public final class NodesText {
   private static final String SHARD_ID = "shard-id=";
@@ -34,6 +34,7 @@ public final class NodesText {
   private static final String LEFTOVERS = "leftovers";
   private static final String FENCES = "fences";
   private static final String IN_SYNC = "inSync-";
+  private static final String VOTED = "voted-";
   private static final String FORMER_GROUP = "formerGroup";
 
   private final ClusterMap map;
@@ -106,6 +107,9 @@ public final class NodesText {
     for (ClusterNode node : map.nodes()) {
       if (node.slotCount > 0 && !node.inSync.isAsynchronous()) {
         text.append(" " + IN_SYNC + node.id + " " + node.inSync.encode());
+      }
+      if (node.slotCount > 0 && node.hasOpenVote()) {
+        text.append(" " + VOTED + node.id + " " + Long.toUnsignedString(node.votedEpoch));
       }
     }
     return text.toString();
@@ -246,6 +250,11 @@ public final class NodesText {
         ClusterNode primary = map.find(words.get(i).substring(IN_SYNC.length()));
         if (primary != null) {
           primary.inSync = InSyncSet.parse(value);
+        }
+      } else if (words.get(i).startsWith(VOTED)) {
+        ClusterNode primary = map.find(words.get(i).substring(VOTED.length()));
+        if (primary != null) {
+          primary.votedEpoch = epoch(value);
         }
       }
     }

@@ -51,7 +51,6 @@ class ElectionRulesTest {
           5, 3, in sync, false, GRANT
           5, 3, out of sync, false, NOT_IN_SYNC
           5, 3, out of sync, true,  GRANT
-          5, 3, out of sync with factor 0, false, GRANT
           """)
   void aPrimaryVotesOnceForACurrentReplica(
       long epoch, long slotEpoch, String situation, boolean forced, VoteRequest.Answer expected) {
@@ -73,15 +72,7 @@ class ElectionRulesTest {
     }
     int marks = forced ? BusMessage.FORCED : 0;
     Header header = new Header("", epoch, slotEpoch, 0, primary.slots(), "", null, 0, false, marks);
-    var request =
-        new VoteRequest(
-            map,
-            candidate,
-            header,
-            !situation.equals("strong"),
-            false,
-            0,
-            situation.endsWith("factor 0"));
+    var request = new VoteRequest(map, candidate, header, !situation.equals("strong"), false, 0);
     assertThat(request.answer()).isEqualTo(expected);
   }
 

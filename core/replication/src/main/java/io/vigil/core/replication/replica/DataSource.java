@@ -10,8 +10,13 @@ import io.vigil.core.replication.SyncOffer;
  * has lost them, whereas another address in {@code replicaof} is an order to replace them.
  */
 final class DataSource {
+  private static final String WRITTEN = " written";
+
   private final ReplicaSide side;
   private String address = "";
+
+  /** Clients have written to this replica since its last full sync. */
+  private boolean written;
 
   DataSource(ReplicaSide side) {
     this.side = side;
@@ -19,14 +24,33 @@ final class DataSource {
 
   void load() {
     String text = file().read();
-    address = text == null ? "" : text;
+    written = text != null && text.endsWith(WRITTEN);
+    address = text == null ? "" : text.replace(WRITTEN, "");
+  }
+
+  /** A client has written to this replica, or a full sync has undone all such writes. */
+  void written(boolean value) {
+    if (written != value) {
+      written = value;
+      save();
+    }
+  }
+
+  boolean isWritten() {
+    return written;
+  }
+
+  private void save() {
+    if (!address.isEmpty()) {
+      file().set(address + (written ? WRITTEN : ""));
+    }
   }
 
   /** The link to the primary is up. */
   void record() {
     if (!side.lineage().isManaged() && !side.group.fetchesLostData() && !isPrimary()) {
       address = side.role.primary().joined();
-      file().set(address);
+      save();
     }
   }
 

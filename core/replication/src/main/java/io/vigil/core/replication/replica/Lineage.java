@@ -250,6 +250,13 @@ public final class Lineage {
     drawGroup();
   }
 
+  /** Makes this primary's data outrank those of any node that was promoted before {@code least}. */
+  public void raiseEpoch(long least) {
+    if (least > epoch) {
+      enter(least);
+    }
+  }
+
   private void enter(long next) {
     epoch = next;
     ownEpoch = next;

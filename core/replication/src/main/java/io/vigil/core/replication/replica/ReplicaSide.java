@@ -310,6 +310,11 @@ public final class ReplicaSide implements SyncTarget {
     source.load();
   }
 
+  /** A client has written to this replica, so a restarted primary must not fetch its data. */
+  public void wroteLocally() {
+    source.written(true);
+  }
+
   /** The node starts as a replica. */
   public void configured() {
     state = LinkState.CONNECT;
@@ -586,10 +591,11 @@ public final class ReplicaSide implements SyncTarget {
   /** What this replica tells its primary in the handshake. */
   Position claim() {
     boolean isProtected = !yields && lineage.isManaged() && lineage.isSynced();
+    boolean returns = heldId != null || (!yields && source.isPrimary());
     return lineage
         .announced()
         .with(Position.PROTECTED, isProtected)
-        .with(Position.RETURNING, heldId != null || (!yields && source.isPrimary()))
+        .with(Position.RETURNING, returns && !source.isWritten())
         .with(Position.RECORDED, lineage.knowsFiles() || lineage.hasReplicated())
         .with(Position.COLD, !lineage.hasReplicated())
         .with(Position.VERIFIED, syncPermit != null)
@@ -858,6 +864,7 @@ public final class ReplicaSide implements SyncTarget {
     persistence.cancel();
     replacing.run();
     loading.commit();
+    source.written(false);
     replacing.run();
   }
 

@@ -518,6 +518,10 @@ public final class SentinelCommands {
       throw new CommandError(
           "ERR The master is unreachable, so a coordinated failover is not possible");
     }
+    if (primary.inSync().binds() && primary.canHandOver() && !primary.canElect()) {
+      throw new CommandError(
+          "NOQUORUM Too few Sentinels are reachable, so the new master could not accept writes");
+    }
     sentinel.log().warning("Executing user requested FAILOVER of '" + primary.name() + "'");
     group.failover().order(together, nowMs);
     call.reply().ok();

@@ -25,7 +25,7 @@ public final class GroupState {
     out.put("group-id", primary.groupId());
     group.mode().write(out);
     out.put("primary", primary.currentAddress().spaced());
-    out.put("in-sync", primary.inSync().isAsynchronous() ? null : primary.inSync().encode());
+    out.put("in-sync", primary.inSync().binds() ? primary.inSync().get().encode() : null);
     group.members().write(out);
     primary.formerPrimaries().write(out);
     return out.encode();
@@ -64,7 +64,7 @@ public final class GroupState {
       return;
     }
     group.mode().read(in);
-    in.all("in-sync").forEach(text -> primary.inSync(InSyncSet.parse(text)));
+    in.all("in-sync").forEach(text -> primary.inSync().loaded(InSyncSet.parse(text)));
     if (in.has("group-id")) {
       if (!in.text("group-id").matches("[0-9a-fA-F]{40}")) {
         throw new IllegalArgumentException("'group-id' must be 40 hex digits");

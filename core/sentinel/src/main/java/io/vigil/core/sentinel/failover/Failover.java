@@ -1,7 +1,6 @@
 package io.vigil.core.sentinel.failover;
 
 import io.vigil.core.base.Address;
-import io.vigil.core.propagation.InSyncSet;
 import io.vigil.core.resp.Phrase;
 import io.vigil.core.resp.Reply;
 import io.vigil.core.sentinel.members.Membership;
@@ -17,6 +16,7 @@ import io.vigil.core.sentinel.net.HelloMessage;
 import io.vigil.core.sentinel.policy.Candidates;
 import io.vigil.core.sentinel.policy.FailoverMode;
 import io.vigil.core.sentinel.policy.FailoverPolicy;
+import io.vigil.core.sentinel.policy.Selection;
 
 /**
  * The failover of one group, as a state machine driven by its primary's timer.
@@ -91,6 +91,9 @@ public final class Failover implements FailoverControl, FailoverPolicy.Leader {
   /** Until when the primary may hand over; 0 where it does not. */
   private long handoverEndsMs;
 
+  /** When the primary accepted that request. */
+  private long handoverBeganMs;
+
   /** The count of connections to the successor at that request, which a restart raises. */
   private long successorConnection;
 
@@ -107,6 +110,9 @@ public final class Failover implements FailoverControl, FailoverPolicy.Leader {
    * In strong mode, when the nominated replica last reported on its election; 0 if there is none.
    */
   private long nomineeHeardMs;
+
+  /** This Sentinel leads by a majority's votes, and not only by an order. */
+  private boolean won;
 
   private boolean voteDurable;
   private MonitoredReplica promoted;
@@ -134,6 +140,8 @@ public final class Failover implements FailoverControl, FailoverPolicy.Leader {
   /** Elections won in a row without a replica to promote. */
   private int vainElections;
 
+  private long downSinceMs;
+  private long futileUntilMs = Long.MIN_VALUE;
   private long standMs;
   private long delayLoggedForMs = Long.MIN_VALUE;
 
@@ -158,7 +166,7 @@ public final class Failover implements FailoverControl, FailoverPolicy.Leader {
 
   @Override
   public void follow(MonitoredReplica successor) {
-    primarySwitch.follow(successor);
+    primarySwitch.follow(successor, sentinel.nextEpoch());
   }
 
   @Override
@@ -232,13 +240,8 @@ public final class Failover implements FailoverControl, FailoverPolicy.Leader {
   }
 
   @Override
-  public boolean mayBePromoting(long nowMs) {
-    boolean anotherLeads =
-        nowMs - lastVoteMs < ABANDONED_FENCE_MS + allowanceMs()
-            && !leader.isLost()
-            && !members.hasEndedFailover(voter.leader(), voter.epoch());
-    return state.compareTo(FailoverState.RECONFIGURE_REPLICAS) < 0
-        && (inProgress() || anotherLeads || primary.hasUnresolvedFence(0, nowMs));
+  public boolean hasOpenVote() {
+    return Long.compareUnsigned(voter.epoch(), primary.configEpoch()) > 0;
   }
 
   @Override
@@ -269,7 +272,7 @@ public final class Failover implements FailoverControl, FailoverPolicy.Leader {
     boolean leads = state.compareTo(FailoverState.WAIT_START) > 0 && electedMs > sinceMs;
     return leads
         || (lastVoteMs > sinceMs && !candidate.equals(voter.leader()))
-        || members.lacksInSyncSet(candidate);
+        || members.isOutdated(candidate);
   }
 
   /** What slow disks and CPUs add to a step: it may wait for a save, need one, and reply late. */
@@ -302,6 +305,7 @@ public final class Failover implements FailoverControl, FailoverPolicy.Leader {
 
   @Override
   public void resetStandDelay() {
+    downSinceMs = sentinel.nowMs();
     standMs = 0;
     vainElections = 0;
   }
@@ -314,8 +318,12 @@ public final class Failover implements FailoverControl, FailoverPolicy.Leader {
     boolean abandoned =
         primary.hasUnresolvedFence(ABANDONED_FENCE_MS, nowMs)
             && nowMs - Math.max(lastAttemptMs, lastVoteMs) >= ABANDONED_FENCE_MS + allowanceMs();
-    if (inProgress()
-        || (!abandoned && (!primary.objectivelyDown() || waitsForOthers(nowMs, deadline)))) {
+    if (inProgress()) {
+      return;
+    }
+    boolean replaces =
+        primary.objectivelyDown() && !isFutile(nowMs, deadline) && !waitsForOthers(nowMs, deadline);
+    if (!abandoned && !replaces && !isUnsettled(nowMs, deadline)) {
       return;
     }
     if (standMs == 0) {
@@ -326,6 +334,38 @@ public final class Failover implements FailoverControl, FailoverPolicy.Leader {
       return;
     }
     start(false, nowMs);
+  }
+
+  /**
+   * True while no replica may be promoted, which {@link QuorumCheck} tells the operator. After a
+   * long wait the primary gets a moment more, since it often returns together with its replicas.
+   */
+  private boolean isFutile(long nowMs, Deadline deadline) {
+    if (primary.inSync().binds()
+        && new Candidates(primary, nowMs, false).select() == Selection.NO_REPLICA) {
+      futileUntilMs = nowMs + 1 + Math.min(UNDISTURBED_MS, nowMs - downSinceMs);
+    }
+    if (nowMs < futileUntilMs) {
+      deadline.at(futileUntilMs);
+    }
+    return nowMs < futileUntilMs;
+  }
+
+  /**
+   * True if a working primary needs a new configuration before this Sentinel can confirm its set:
+   * it has got its role by a hand-over, or an election has had no known outcome.
+   */
+  private boolean isUnsettled(long nowMs, Deadline deadline) {
+    if (!primary.inSync().binds() || nowMs < retryMs || !primary.canElect()) {
+      return false;
+    }
+    long quietMs = nowMs - Math.max(lastAttemptMs, lastVoteMs) - allowanceMs();
+    boolean nobodyLeads =
+        quietMs >= ABANDONED_FENCE_MS
+            || members.hasEndedFailover(voter.leader(), voter.epoch())
+            || (quietMs >= UNDISTURBED_MS && (leader.isLost() || lastAttemptMs > lastVoteMs));
+    return primary.successor(nowMs, deadline) != null
+        || (hasOpenVote() && nobodyLeads && primary.looksSane(nowMs));
   }
 
   private boolean waitsForOthers(long nowMs, Deadline deadline) {
@@ -387,10 +427,11 @@ public final class Failover implements FailoverControl, FailoverPolicy.Leader {
   }
 
   /**
-   * Stands for leader of a new epoch; a forced failover, by an administrator's order, needs no
+   * Stands for leader of a new epoch; an administrator's order to replace a failed primary needs no
    * votes.
    */
   private void start(boolean byOrder, long nowMs) {
+    primary.inSync().raiseEpoch();
     epoch = sentinel.nextEpoch();
     leader.forget();
     forced = byOrder;
@@ -477,10 +518,14 @@ public final class Failover implements FailoverControl, FailoverPolicy.Leader {
       return;
     }
     var result = Tally.of(primary, voter, epoch, voteTimeoutMs()).result(primary.votesNeeded());
-    if (forced || (result == Tally.Result.WON && isAuthorized())) {
+    won = result == Tally.Result.WON && isAuthorized();
+    boolean planned = forced && primary.inSync().binds() && primary.canHandOver();
+    if (won || (forced && !planned)) {
       elected(nowMs);
     } else if (result == Tally.Result.WON_BY_ANOTHER) {
       abort("-failover-abort-not-elected", nowMs);
+    } else if (planned && result == Tally.Result.SPLIT && ++failedElections <= MAX_DOUBLINGS) {
+      start(true, nowMs); // A voter may have had a newer set, which this Sentinel has now.
     } else if (result == Tally.Result.SPLIT || nowMs - stateSinceMs > electionTimeoutMs()) {
       failedElections++;
       abort("-failover-abort-not-elected", nowMs);
@@ -511,10 +556,14 @@ public final class Failover implements FailoverControl, FailoverPolicy.Leader {
 
   private void selectReplica(long nowMs, Deadline deadline) {
     triesHandover &= onlyTogether || primary.canHandOver();
-    if (triesHandover) {
+    MonitoredReplica successor =
+        won && primary.inSync().binds() ? primary.successor(nowMs, deadline) : null;
+    if (successor != null) {
+      primarySwitch.follow(successor, epoch);
+    } else if (triesHandover) {
       select(mode.policy().best(nowMs), nowMs);
     } else if (isPrimaryBack() && !resolvesFence) {
-      abort("-failover-abort-master-is-back", nowMs);
+      giveUp("-failover-abort-master-is-back", nowMs);
       retryMs = nowMs; // should it go again, nobody else may stand for a while
     } else {
       mode.policy().selectReplica(this, lastAttemptMs, nowMs, deadline);
@@ -527,7 +576,7 @@ public final class Failover implements FailoverControl, FailoverPolicy.Leader {
       fencing = new Fencing(primary, epoch, nowMs);
     }
     if (fencing.isComplete(nowMs, deadline)) {
-      selectFenced(new Candidates(primary, nowMs), nowMs, deadline);
+      selectFenced(new Candidates(primary, nowMs, forced), nowMs, deadline);
     }
   }
 
@@ -576,36 +625,20 @@ public final class Failover implements FailoverControl, FailoverPolicy.Leader {
       return;
     }
     MonitoredReplica preferred = candidates.preferred();
-    switch (candidates.select(forced)) {
+    switch (candidates.select()) {
       case KEEP_PRIMARY -> keepAddress(nowMs);
       case PROMOTE_IN_PLACE -> {
         primary.sendReplicaOf(null);
         keepAddress(nowMs);
       }
-      case PROMOTE_PREFERRED, NO_REPLICA -> selectIfInSync(candidates, preferred, nowMs);
+      case PROMOTE_PREFERRED, NO_REPLICA -> select(preferred, nowMs);
       case CATCH_UP_FIRST -> {
         if (!fencing.catchesUp(preferred, candidates.newest(), nowMs, deadline)) {
           boolean failed = fencing.isCatchingUp(preferred);
-          selectIfInSync(candidates, failed ? candidates.newestPromotable() : preferred, nowMs);
+          select(failed ? candidates.newestEligible() : preferred, nowMs);
         }
       }
     }
-  }
-
-  /** Only an operator's order may give up acknowledged writes. */
-  private void selectIfInSync(Candidates candidates, MonitoredReplica best, long nowMs) {
-    MonitoredReplica safe = best == null ? null : candidates.withAcknowledgedWrites(best);
-    if (best != null && safe == null) {
-      String remedy = " Start that primary again, or give them up with SENTINEL FAILOVER.";
-      sentinel
-          .log()
-          .warning(
-              "No available replica has all writes that "
-                  + primary.describe()
-                  + " has acknowledged."
-                  + (forced ? " Promoting one by order." : remedy));
-    }
-    select(safe == null && forced ? best : safe, nowMs);
   }
 
   /** A replica has granted this epoch to another leader, who may still be at work. */
@@ -626,16 +659,22 @@ public final class Failover implements FailoverControl, FailoverPolicy.Leader {
 
   /** This epoch names the old address again, which overrules what an earlier leader decided. */
   private void keepAddress(long nowMs) {
-    primary.configEpoch(epoch);
     abort("-failover-abort-master-is-back", nowMs);
     retryMs = nowMs + REPORT_WAIT_MS;
-    sentinel.saveConfiguration();
-    primary.publishSoon();
+    primarySwitch.keep(epoch);
+  }
+
+  /** The voters confirm no in-sync set until they know that nobody was promoted in this epoch. */
+  private void giveUp(String event, long nowMs) {
+    abort(event, nowMs);
+    if (won && primary.inSync().binds()) {
+      primarySwitch.keep(epoch);
+    }
   }
 
   private void select(MonitoredReplica chosen, long nowMs) {
     if (chosen == null) {
-      abort("-failover-abort-no-good-slave", nowMs);
+      giveUp("-failover-abort-no-good-slave", nowMs);
       lookAgainForReplica(nowMs);
       return;
     }
@@ -660,7 +699,7 @@ public final class Failover implements FailoverControl, FailoverPolicy.Leader {
   private void promotionRefused(long orderedIn) {
     if (epoch == orderedIn && state == FailoverState.WAIT_PROMOTION) {
       long nowMs = sentinel.nowMs();
-      abort("-failover-abort-no-good-slave", nowMs);
+      giveUp("-failover-abort-no-good-slave", nowMs);
       lookAgainForReplica(nowMs);
     }
   }
@@ -670,7 +709,7 @@ public final class Failover implements FailoverControl, FailoverPolicy.Leader {
     if (triesHandover && primary.canHandOver()) {
       askForHandover(nowMs);
     } else if (triesHandover) {
-      abort("-failover-abort-master-is-away", nowMs);
+      giveUp("-failover-abort-master-is-away", nowMs);
     } else if (fencing == null) {
       nominate(nowMs);
     } else if (fencing.promote(promoted, () -> promotionRefused(orderedIn))) {
@@ -698,6 +737,7 @@ public final class Failover implements FailoverControl, FailoverPolicy.Leader {
             .findFirst()
             .orElse(promoted.address());
     successorConnection = promoted.link().connectionCount();
+    handoverBeganMs = Long.MAX_VALUE;
     sendHandover(listed, patienceMs, endsMs, false);
     sentinel.events().notice("+failover-state-wait-promotion", promoted, "");
     enter(FailoverState.WAIT_PROMOTION, nowMs);
@@ -724,6 +764,7 @@ public final class Failover implements FailoverControl, FailoverPolicy.Leader {
               }
               if (!(reply instanceof Reply.Failure failure)) {
                 handoverEndsMs = endsMs;
+                handoverBeganMs = sentinel.nowMs();
               } else if (Phrase.NO_SUCH_TARGET.begins(failure.text()) && !numeric.equals(target)) {
                 // It attached after the last INFO.
                 sendHandover(numeric, timeoutMs, endsMs, asOrder);
@@ -760,7 +801,7 @@ public final class Failover implements FailoverControl, FailoverPolicy.Leader {
   private void promoteAlone(long nowMs) {
     handoverEndsMs = 0;
     if (onlyTogether) {
-      abort("-failover-abort-master-is-away", nowMs);
+      giveUp("-failover-abort-master-is-away", nowMs);
     } else {
       triesHandover = false;
       promoted = null;
@@ -782,7 +823,7 @@ public final class Failover implements FailoverControl, FailoverPolicy.Leader {
     if (handoverEndsMs != 0) {
       awaitHandover(nowMs, deadline);
     } else if (forced && promoted.subjectivelyDown()) {
-      abort("-failover-abort-slave-timeout", nowMs);
+      giveUp("-failover-abort-slave-timeout", nowMs);
     }
     if (state == FailoverState.WAIT_PROMOTION) {
       abortWhenLate(nowMs, deadline);
@@ -792,7 +833,12 @@ public final class Failover implements FailoverControl, FailoverPolicy.Leader {
   private void awaitHandover(long nowMs, Deadline deadline) {
     boolean late = nowMs >= handoverEndsMs;
     boolean restarted = promoted.link().connectionCount() != successorConnection;
-    if (promoted.subjectivelyDown() || (late && (restarted || !promoted.takesOrders()))) {
+    boolean resumed = primary.infoRefreshMs() > handoverBeganMs && primary.report().keepsItsRole();
+    if (resumed && primary.inSync().binds()) {
+      // Its writes may be waiting for the voters.
+      tellNoHandover("it has aborted the failover");
+      giveUp("-failover-abort-slave-timeout", nowMs);
+    } else if (promoted.subjectivelyDown() || (late && (restarted || !promoted.takesOrders()))) {
       tellNoHandover("its successor is down");
       if (primary.canHandOver() && primary.report().knowsPositions()) {
         // It may still wait for a silent successor, with its writes paused.
@@ -814,7 +860,7 @@ public final class Failover implements FailoverControl, FailoverPolicy.Leader {
 
   private void abortWhenLate(long nowMs, Deadline deadline) {
     if (nowMs - stateSinceMs > primary.options().failoverTimeoutMs()) {
-      abort("-failover-abort-slave-timeout", nowMs);
+      giveUp("-failover-abort-slave-timeout", nowMs);
     } else {
       deadline.at(stateSinceMs + primary.options().failoverTimeoutMs() + 1);
     }
@@ -844,7 +890,7 @@ public final class Failover implements FailoverControl, FailoverPolicy.Leader {
   private void promotionSeen() {
     long nowMs = sentinel.nowMs();
     primary.configEpoch(epoch);
-    primary.inSync(InSyncSet.NONE);
+    primary.inSync().inherit();
     enter(FailoverState.RECONFIGURE_REPLICAS, nowMs);
     sentinel.saveConfiguration();
     sentinel.events().warning("+promoted-slave", promoted, "");

@@ -78,17 +78,26 @@ final class PrimarySwitch {
    * The group's primary has handed its role to {@code heir}, without a Sentinel that tells of it:
    * this one does.
    */
-  void follow(MonitoredReplica heir) {
+  void follow(MonitoredReplica heir, long epoch) {
     primary.confirmRoles(heir);
     for (MonitoredReplica replica : primary.replicas()) {
       if (replica != heir) {
         replica.reconfigure(heir, "+slave-reconf-sent", sentinel.nowMs());
       }
     }
-    primary.configEpoch(sentinel.nextEpoch());
+    primary.configEpoch(epoch);
     sentinel.announceEpoch(primary);
     observeSwitch(primary.address(), heir.address());
     primary.publishSoon();
+  }
+
+  /** Names the present primary again in {@code epoch}, unless a later configuration is known. */
+  void keep(long epoch) {
+    if (Long.compareUnsigned(epoch, primary.configEpoch()) > 0) {
+      primary.configEpoch(epoch);
+      sentinel.saveConfiguration();
+      primary.publishSoon();
+    }
   }
 
   /** The failover is complete: the promoted replica is the group's primary. */

@@ -69,6 +69,12 @@ public final class QuorumCheck {
       notes.add(
           "But no replica can be promoted: each is down, out of date, not yet synchronized or has"
               + " priority 0");
+      if (!mode.policy().candidates(sentinel.nowMs()).isEmpty()) {
+        notes.add(
+            "Those that are up may lack acknowledged writes. If the primary is down, start it"
+                + " again, or give those writes up with SENTINEL FAILOVER "
+                + group.name());
+      }
     }
     FailoverMode.Voters voters = mode.voters(sentinel.nowMs());
     if (!voters.canElect()) {

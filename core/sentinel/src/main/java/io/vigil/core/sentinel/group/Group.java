@@ -38,7 +38,7 @@ public final class Group {
     primary.bind(
         failover,
         recorder,
-        node -> new Lending(node, loans, members::allKeepInSyncSets),
+        node -> new Lending(node, loans, members::inSyncQuorum),
         other -> new MemberExchange(other, members));
   }
 

@@ -9,7 +9,7 @@ import io.vigil.core.sentinel.net.Replies;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 
 /**
  * The part of this Sentinel in one node's right to write, where the group asks for that: lends it
@@ -20,12 +20,12 @@ import java.util.function.BooleanSupplier;
  * it heard of that, which is later, and for a tenth longer: so here the loan never ends first. The
  * words are those of {@code WriteLease} in {@code replication}.
  *
- * <p>The same messages fetch the primary's {@link InSyncSet}, and confirm that it is recorded.
+ * <p>The same messages fetch the primary's {@link InSyncSet}, and confirm that it is stored.
  */
 public final class Lending implements DataNode.LeaseRenewal {
   private final DataNode node;
   private final WriteLoans loans;
-  private final BooleanSupplier allKeepInSyncSets;
+  private final LongSupplier quorum;
 
   /** The life of the node that named {@link #namedMs}; null before it has named one. */
   private String run;
@@ -40,13 +40,14 @@ public final class Lending implements DataNode.LeaseRenewal {
   private boolean hasLent;
   private boolean refusalTold;
 
-  // What the node was last told of the quorum and the set, and on which connection.
-  private long toldVersion;
+  // What the node was last told of the quorum, and on which connection.
+
   private long toldNeeded;
   private long toldOn = -1;
 
-  public Lending(DataNode node, WriteLoans loans, BooleanSupplier allKeepInSyncSets) {
-    this.allKeepInSyncSets = allKeepInSyncSets;
+  /** {@code quorum} supplies how many Sentinels must store a set. */
+  public Lending(DataNode node, WriteLoans loans, LongSupplier quorum) {
+    this.quorum = quorum;
     this.loans = loans;
     this.node = node;
   }
@@ -57,15 +58,13 @@ public final class Lending implements DataNode.LeaseRenewal {
     MonitoredPrimary group = node.primary();
     boolean lends = group.writer() == node;
     boolean publishes = node.report().publishesInSyncSet();
-    if (lends && node.report().isPrimary() && !publishes && !group.inSync().isAsynchronous()) {
-      group.learn(InSyncSet.asynchronous(group.inSync().version() + 1));
-    }
+
     if (!group.lendsWrites()) {
       return;
     }
     if (!lends && !loans.isHeldBy(node.address(), nowMs)) {
       // A replica must know the quorum before it is promoted.
-      boolean told = toldOn == node.link().connectionCount() && toldNeeded == needed();
+      boolean told = toldOn == node.link().connectionCount() && toldNeeded == quorum.getAsLong();
       if (publishes && !told && node.link().canSend()) {
         send(List.of(), false);
       }
@@ -109,29 +108,14 @@ public final class Lending implements DataNode.LeaseRenewal {
     }
   }
 
-  /** How many Sentinels share one with every electing majority; 0 beside a stock node. */
-  private long needed() {
-    MonitoredPrimary group = node.primary();
-    boolean stock =
-        group.report().isStock()
-            || group.replicas().stream().anyMatch(each -> each.report().isStock());
-    return stock || !allKeepInSyncSets.getAsBoolean()
-        ? 0
-        : Math.max(1, group.sentinels().size() + 2 - group.votesNeeded());
-  }
-
   private List<String> statement() {
     MonitoredPrimary group = node.primary();
-    toldNeeded = needed();
-    toldVersion = group.inSync().version();
+    toldNeeded = quorum.getAsLong();
     toldOn = node.link().connectionCount();
     List<String> words = new ArrayList<>();
     Collections.addAll(words, "AT", group.ownAddress(), "NEEDED", Long.toString(toldNeeded));
     if (group.writer() == node) {
-      boolean withheld =
-          group.failover().mayBePromoting(node.sentinel().nowMs())
-              && !group.replicas().stream().allMatch(each -> each.isInSync(Long.MAX_VALUE));
-      Collections.addAll(words, "HAS", Long.toString(withheld ? 0 : toldVersion));
+      Collections.addAll(words, "HAS", Long.toString(group.inSync().confirmed()));
     }
     return words;
   }
@@ -178,11 +162,7 @@ public final class Lending implements DataNode.LeaseRenewal {
       node.step();
     }
     if (array.elements().size() > 2 && node.primary().writer() == node) {
-      InSyncSet published = InSyncSet.parse(array.elements().get(2).asText());
-      node.primary().learn(published);
-      if (published.version() > toldVersion && node.report().publishesInSyncSet()) {
-        renewNow();
-      }
+      node.primary().inSync().learn(InSyncSet.parse(array.elements().get(2).asText()));
     }
   }
 

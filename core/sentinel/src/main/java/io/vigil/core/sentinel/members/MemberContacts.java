@@ -65,6 +65,11 @@ final class MemberContacts {
     return report == null ? InSyncSet.NONE : report.inSync();
   }
 
+  long configEpoch(String id) {
+    MemberReport report = of(id).report;
+    return report == null ? 0 : report.configEpoch();
+  }
+
   /** 0 if that Sentinel has another configuration, which its failover may have brought. */
   long idleIn(String id) {
     MemberReport report = of(id).report;

@@ -137,17 +137,27 @@ public final class Membership {
     return stock.contains(id);
   }
 
-  /** False if any known Sentinel would promote a replica that is not in sync. */
-  public boolean allKeepInSyncSets() {
-    return group.sentinelIds().stream().noneMatch(id -> isStock(id) || contacts.inSync(id) == null);
+  /**
+   * How many Sentinels share one with every electing majority; 0 if any known Sentinel would
+   * promote a replica that is not in sync. Replaced Sentinels do not raise it, since they are off
+   * the list.
+   */
+  public long inSyncQuorum() {
+    if (group.sentinelIds().stream().anyMatch(id -> isStock(id) || contacts.inSync(id) == null)) {
+      return 0;
+    }
+    int ofKnown = Math.max(1, knownIds().size() + 1 - group.votesNeeded());
+    List<String> voters = voters();
+    return voters.contains(sentinel.myId()) ? Math.min(ofKnown, (voters.size() + 1) / 2) : ofKnown;
   }
 
-  /** True until a Sentinel has reported an in-sync set that is as new as this one's. */
-  public boolean lacksInSyncSet(String id) {
+  /** True until a Sentinel has reported a configuration and a set that are as new as this one's. */
+  public boolean isOutdated(String id) {
     InSyncSet theirs = contacts.inSync(id);
     return theirs != null
-        && !group.inSync().isAsynchronous()
-        && theirs.version() < group.inSync().version();
+        && group.inSync().binds()
+        && (theirs.version() < group.inSync().get().version()
+            || Long.compareUnsigned(contacts.configEpoch(id), group.configEpoch()) < 0);
   }
 
   /** True once a Sentinel has reported that its failover in {@code epoch} has ended. */
@@ -205,7 +215,13 @@ public final class Membership {
     boolean canSave = sentinel.saveFailure() == null;
     long idleIn = group.failover().inProgress() ? 0 : sentinel.currentEpoch();
     return new MemberReport(
-        sentinel.myId(), canSave, durable, standIns, group.configEpoch(), group.inSync(), idleIn);
+        sentinel.myId(),
+        canSave,
+        durable,
+        standIns,
+        group.configEpoch(),
+        group.inSync().get(),
+        idleIn);
   }
 
   public void receive(MemberReport report) {
@@ -217,7 +233,7 @@ public final class Membership {
       sentinel.saveConfiguration();
     }
     if (report.inSync() != null && report.configEpoch() == group.configEpoch()) {
-      group.learn(report.inSync());
+      group.inSync().learn(report.inSync());
     }
     MemberAgreement theirs = report.agreement();
     if (theirs != null) {

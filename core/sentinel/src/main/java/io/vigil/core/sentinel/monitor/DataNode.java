@@ -76,6 +76,7 @@ public abstract sealed class DataNode extends Instance permits MonitoredPrimary,
   final void connectLink() {
     scriptKill.cancel();
     link = new InstanceLink(sentinel, this, true);
+    lease = null;
     identity = new NodeIdentity(this);
     report = new InfoReport();
   }

@@ -25,8 +25,11 @@ public interface FailoverControl {
   /** True for a while if the leader of the latest failover has stopped, perhaps halfway. */
   boolean isLeaderless();
 
-  /** True while a leader may be promoting a replica that it has chosen by an older in-sync set. */
-  boolean mayBePromoting(long nowMs);
+  /**
+   * True from a vote until a configuration of that or a later epoch is known, however long that
+   * takes.
+   */
+  boolean hasOpenVote();
 
   /** True when {@code replica}'s next INFO decides the next step. */
   boolean isAwaiting(MonitoredReplica replica);

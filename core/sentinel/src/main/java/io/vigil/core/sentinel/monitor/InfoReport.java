@@ -33,6 +33,7 @@ public final class InfoReport {
   private boolean holdsReplies;
 
   private boolean publishesInSyncSet;
+  private boolean isFailingOver;
 
   /** Only a Sentinel's user may publish a hello there. */
   boolean guardsHellos;
@@ -175,6 +176,7 @@ public final class InfoReport {
       case "vigil_version" -> guardsHellos = true;
       case "vigil_held_answers" -> holdsReplies = true;
       case "vigil_min_replicas_to_answer" -> publishesInSyncSet = value.equals("auto");
+      case "master_failover_state" -> isFailingOver = !value.equals("no-failover");
       case "master_replid" -> replicationId = value;
       case "master_repl_offset" -> streamOffset = Numbers.longOr(value, 0);
       case "vigil_group_id" -> groupId = Position.isId(value) ? value : null;
@@ -234,6 +236,11 @@ public final class InfoReport {
   /** True if, as a primary, it says which replicas may take over. */
   public boolean publishesInSyncSet() {
     return publishesInSyncSet;
+  }
+
+  /** True for a primary that has no FAILOVER in progress. */
+  public boolean keepsItsRole() {
+    return isPrimary && !isFailingOver;
   }
 
   /** True for Redis and Valkey. */

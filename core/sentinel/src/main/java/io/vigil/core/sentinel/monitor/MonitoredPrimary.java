@@ -1,7 +1,6 @@
 package io.vigil.core.sentinel.monitor;
 
 import io.vigil.core.base.Address;
-import io.vigil.core.propagation.InSyncSet;
 import io.vigil.core.sentinel.config.GroupOptions;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -46,8 +45,7 @@ public final class MonitoredPrimary extends DataNode {
   /** Identifies the group's data: 40 hex digits, or null while unknown. Persisted. */
   String groupId;
 
-  /** The latest that the current primary is known to have published. Persisted. */
-  private InSyncSet inSync = InSyncSet.NONE;
+  private final StoredSet inSync = new StoredSet(this);
 
   final FormerPrimaries formerPrimaries = new FormerPrimaries(this);
   private final UnfitPrimary unfit = new UnfitPrimary(this);
@@ -87,32 +85,8 @@ public final class MonitoredPrimary extends DataNode {
     return groupId;
   }
 
-  public InSyncSet inSync() {
+  public StoredSet inSync() {
     return inSync;
-  }
-
-  public void inSync(InSyncSet set) {
-    inSync = set;
-  }
-
-  /** Adopts a set from the primary or another Sentinel, if it is newer. */
-  public void learn(InSyncSet set) {
-    if (set.version() <= inSync.version()) {
-      return;
-    }
-    inSync = set;
-    sentinel.saveConfiguration();
-    sentinels.values().forEach(other -> other.exchange().sendNow());
-    if (!set.isAsynchronous()
-        && set.members().keySet().stream().anyMatch(name -> replicaNamed(name) == null)) {
-      requestInfo();
-    }
-  }
-
-  /** The replica that has this name in an in-sync set, or null. */
-  MonitoredReplica replicaNamed(String name) {
-    Address named = Address.parse(name);
-    return named == null ? null : findReplica(named);
   }
 
   public FormerPrimaries formerPrimaries() {
@@ -161,6 +135,7 @@ public final class MonitoredPrimary extends DataNode {
 
   public void configEpoch(long epoch) {
     configEpoch = epoch;
+    inSync.outdateReport();
   }
 
   public void groupId(String id) {
@@ -321,6 +296,7 @@ public final class MonitoredPrimary extends DataNode {
 
   @Override
   void takeReport(InfoReport report, boolean roleChanged, long nowMs) {
+    inSync.reported(report);
     boolean learnt = false;
     for (Address replica : report.replicas) {
       boolean isNew =
@@ -351,11 +327,10 @@ public final class MonitoredPrimary extends DataNode {
    * that a Sentinel ordered and did not live to tell of: both must say so, and for long enough that
    * whoever was behind it could have told. Null when there is none.
    */
-  private MonitoredReplica successor(long nowMs, Deadline deadline) {
-    if (reportedPrimary
-        || reportedSuccessor == null
-        || report.awaitsQuorum()
-        || failover.inProgress()) {
+  public MonitoredReplica successor(long nowMs, Deadline deadline) {
+    // A primary that an outdated Sentinel has pointed at its predecessor gets no link there.
+    boolean unproven = inSync.binds() && !(inSync.hasCurrentReport() && report.linkUp);
+    if (reportedPrimary || reportedSuccessor == null || report.awaitsQuorum() || unproven) {
       return null;
     }
     MonitoredReplica successor = findReplica(reportedSuccessor);
@@ -450,7 +425,9 @@ public final class MonitoredPrimary extends DataNode {
 
   @Override
   void act(long nowMs, Deadline deadline) {
-    MonitoredReplica successor = successor(nowMs, deadline);
+    // Under an in-sync set, even this change of the configuration needs an election.
+    MonitoredReplica successor =
+        inSync.binds() || failover.inProgress() ? null : successor(nowMs, deadline);
     if (successor != null) {
       failover.follow(successor);
       return;
@@ -526,7 +503,9 @@ public final class MonitoredPrimary extends DataNode {
   public void restart(Address newAddress, List<Address> addresses) {
     MonitoredReplica successor = findReplica(newAddress);
     boolean wasPromoted = successor != null && successor.isPromoted();
-    inSync = wasPromoted && hasSwitched() ? inSync : InSyncSet.NONE;
+    if (!sentinel.names().areSame(newAddress, currentAddress())) {
+      inSync.inherit();
+    }
     replicas.values().forEach(Instance::release);
     replicas.clear();
     link.release(this);
@@ -586,6 +565,12 @@ public final class MonitoredPrimary extends DataNode {
       other.link.drop();
       other.step();
     }
+  }
+
+  /** True if enough Sentinels for an election can be reached. */
+  public boolean canElect() {
+    return sentinels.values().stream().filter(OtherSentinel::isReachable).count() + 1
+        >= votesNeeded();
   }
 
   /** Votes needed to lead: the majority of all known Sentinels, and at least the quorum. */

@@ -151,14 +151,11 @@ public final class MonitoredReplica extends DataNode {
     if (!sentinel.isTilted() && report.roleKnown) {
       correct(report, nowMs);
     }
-    if (primary.failover.state() == FailoverState.SELECT_REPLICA || roleChanged) {
+    if (primary.failover.state() == FailoverState.SELECT_REPLICA
+        || primary.objectivelyDown
+        || roleChanged) {
       primary.step();
     }
-  }
-
-  /** True if the primary's in-sync set lets it take over, provided that it has this offset. */
-  public boolean isInSync(long dataOffset) {
-    return primary.inSync().admits(name -> primary.replicaNamed(name) == this, dataOffset);
   }
 
   public boolean isPromoted() {

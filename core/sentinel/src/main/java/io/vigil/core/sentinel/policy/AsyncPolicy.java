@@ -16,12 +16,12 @@ final class AsyncPolicy extends FailoverPolicy {
 
   @Override
   public List<MonitoredReplica> candidates(long nowMs) {
-    return new Candidates(group, nowMs).ranked();
+    return new Candidates(group, nowMs, false).ranked();
   }
 
   @Override
   public boolean hasCandidate(long nowMs) {
-    return super.hasCandidate(nowMs) && new Candidates(group, nowMs).includeMemberInSync();
+    return new Candidates(group, nowMs, false).preferred() != null;
   }
 
   @Override
@@ -86,6 +86,8 @@ final class AsyncPolicy extends FailoverPolicy {
 
   @Override
   String tieBreak(MonitoredReplica other, MonitoredReplica chosen) {
-    return "was equally current but has a higher run id";
+    return group.inSync().admits(other)
+        ? "was equally current but has a higher run id"
+        : "was not in sync";
   }
 }

@@ -5,6 +5,7 @@ import io.vigil.core.sentinel.monitor.DataNode;
 import io.vigil.core.sentinel.monitor.InfoReport;
 import io.vigil.core.sentinel.monitor.MonitoredPrimary;
 import io.vigil.core.sentinel.monitor.MonitoredReplica;
+import io.vigil.core.sentinel.monitor.StoredSet;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
@@ -17,12 +18,19 @@ public final class Candidates {
   private final Copies copies;
   private final List<MonitoredReplica> holders;
 
-  public Candidates(MonitoredPrimary group, long nowMs) {
+  private final List<MonitoredReplica> eligible;
+
+  private final boolean ordered;
+
+  /** {@code ordered} is true for an operator's failover, which may give up acknowledged writes. */
+  public Candidates(MonitoredPrimary group, long nowMs, boolean ordered) {
+    this.ordered = ordered;
     this.group = group;
     this.nowMs = nowMs;
     Limits limits = limits();
     List<MonitoredReplica> heard =
-        group.replicas().stream().filter(each -> isCurrent(each, limits)).toList();
+        withoutFalseWinners(
+            group.replicas().stream().filter(each -> isCurrent(each, limits)).toList());
     this.copies =
         new Copies(
             group.report(),
@@ -32,6 +40,22 @@ public final class Candidates {
         heard.stream()
             .filter(each -> copies.judge(each.report()) == Copies.Verdict.CURRENT)
             .toList();
+    List<MonitoredReplica> safe = promotable().filter(this::mayTakeOver).toList();
+    this.eligible = safe.isEmpty() && ordered ? promotable().toList() : safe;
+  }
+
+  /**
+   * A node whose promotion was never confirmed has a later epoch than the members, but less data.
+   */
+  private List<MonitoredReplica> withoutFalseWinners(List<MonitoredReplica> heard) {
+    long epoch =
+        heard.stream()
+            .filter(each -> each.report().isSynced() && group.inSync().admits(each))
+            .mapToLong(each -> each.report().epoch())
+            .max()
+            .orElse(Long.MAX_VALUE);
+    boolean applies = group.inSync().binds() && !group.report().isBehind();
+    return heard.stream().filter(each -> !applies || each.report().epoch() <= epoch).toList();
   }
 
   /** The promotable replicas by lowest priority number, then most data, then smallest run id. */
@@ -39,9 +63,9 @@ public final class Candidates {
     return promotable().sorted(Comparator.comparing(Contender::of, Contender.PREFERRED)).toList();
   }
 
-  /** The first of {@link #ranked}; null if none is promotable. */
+  /** The first of {@link #ranked} that may take over from a failed primary; null if none may. */
   public MonitoredReplica preferred() {
-    return ranked().stream().findFirst().orElse(null);
+    return first(eligible.stream(), Contender.PREFERRED);
   }
 
   /** The replica with the most data, promotable or not; null if there is none. */
@@ -49,41 +73,22 @@ public final class Candidates {
     return first(holders.stream(), Contender.NEWEST);
   }
 
-  public MonitoredReplica newestPromotable() {
-    return first(promotable(), Contender.NEWEST_PREFERRED);
+  public MonitoredReplica newestEligible() {
+    return first(eligible.stream(), Contender.NEWEST_PREFERRED);
   }
 
   /**
-   * {@code wanted} if it has every acknowledged write, else a promotable replica that has, or null.
-   * Any member of the in-sync set has them, and so has a replica that is at least as far.
+   * Only a member may: the primary waits for no other replica, however far that is now. The set
+   * does not bind if the primary says that it has no more than this replica, and no member is
+   * missing.
    */
-  public MonitoredReplica withAcknowledgedWrites(MonitoredReplica wanted) {
-    long needed =
-        holders.stream()
-            .filter(each -> isInSync(each, each.report().dataOffset()))
-            .mapToLong(each -> each.report().dataOffset())
-            .min()
-            .orElse(Long.MAX_VALUE);
-    return Stream.of(wanted, newestPromotable())
-        .filter(each -> each.report().dataOffset() >= needed)
-        .findFirst()
-        .orElse(null);
-  }
-
-  /** As that would find, but before the offsets are fresh. */
-  boolean includeMemberInSync() {
-    return holders.stream().anyMatch(each -> isInSync(each, Long.MAX_VALUE));
-  }
-
-  /**
-   * A primary has no writes that are worth waiting for if it has restarted with less data, or if it
-   * was made a replica and has no more than this one.
-   */
-  private boolean isInSync(MonitoredReplica replica, long offset) {
+  private boolean mayTakeOver(MonitoredReplica replica) {
     InfoReport primary = group.report();
-    return primary.isBehind()
-        || (primary.isReplica() && primary.dataOffset() <= offset)
-        || replica.isInSync(offset);
+    boolean yields =
+        primary.isBehind()
+            || (primary.isReplica() && primary.dataOffset() <= replica.report().dataOffset());
+    StoredSet set = group.inSync();
+    return set.admits(replica) || (yields && set.hasCurrentReport() && set.allMembersAnswer(nowMs));
   }
 
   private Stream<MonitoredReplica> promotable() {
@@ -96,13 +101,13 @@ public final class Candidates {
     return replicas.min(Comparator.comparing(Contender::of, order)).orElse(null);
   }
 
-  /** Once the replicas are fenced; {@code ordered} is true for an operator's failover. */
-  public Selection select(boolean ordered) {
+  /** Final once the replicas are fenced. */
+  public Selection select() {
     boolean reachable = group.takesOrders() && !group.replicas().isEmpty();
     var primary =
         new Selection.Primary(
             !ordered && !group.subjectivelyDown(), reachable, group.hasLostSuccessor());
-    return Selection.of(copies, primary, promotable().map(Contender::of).toList());
+    return Selection.of(copies, primary, eligible.stream().map(Contender::of).toList());
   }
 
   enum Freshness {
