@@ -8,6 +8,8 @@ final class Guarantee {
   private static final String LINEARIZABLE =
       "Strong consistency: commands on the primary are linearizable.";
 
+  static final String IN_SYNC = "vigil_in_sync_replicas";
+
   private Guarantee() {}
 
   static String of(Group group) {
@@ -55,10 +57,11 @@ final class Guarantee {
     if (group.replicas().isEmpty()) {
       return "One copy: losing this node's disk loses everything.";
     }
-    if (group.primary().info.has("vigil_in_sync_replicas")) {
+    String cause = whyAsynchronous(group);
+    if (cause == null && group.primary().info.has(IN_SYNC)) {
       return "Synchronous replication: no acknowledged write is lost in a failover, because only a"
           + " replica that has them all is promoted. Replicas in sync: "
-          + group.primary().info.text("vigil_in_sync_replicas")
+          + group.primary().info.text(IN_SYNC)
           + ". Reads can be stale.";
     }
     boolean leases =
@@ -80,7 +83,40 @@ final class Guarantee {
         + " received. An isolated primary acknowledges writes that will be lost "
         + isolation(group, leases)
         + "."
-        + restart;
+        + restart
+        + (cause == null ? "" : " It is asynchronous because " + cause + ".");
+  }
+
+  /** Why a failover under Sentinel or in a cluster can lose any recent write; null if it cannot. */
+  static String whyAsynchronous(Group group) {
+    Member primary = group.primary();
+    if (!primary.isKnown()
+        || primary.isReplica()
+        || group.isStrong()
+        || group.replicas().isEmpty()
+        || (group.watches().isEmpty() && !group.isShard())) {
+      return null;
+    }
+    if (primary.isStock()) {
+      return "the primary runs Redis or Valkey";
+    }
+    for (String directive :
+        List.of("vigil-min-replicas-to-answer", "vigil-min-sentinels-to-write")) {
+      if (primary.config.is(directive, "0") && (!group.isShard() || directive.endsWith("answer"))) {
+        return directive + " is 0";
+      }
+    }
+    if (!primary.info.has(IN_SYNC)) {
+      return !primary.info.has("vigil_min_replicas_to_answer")
+          ? null
+          : group.isShard()
+              ? "a primary of the cluster runs Redis or Valkey"
+              : "a Sentinel runs Redis or Valkey, or may not send REPLCONF";
+    }
+    List<Member> candidates = group.replicas().stream().filter(each -> !each.isBarred()).toList();
+    return !candidates.isEmpty() && candidates.stream().allMatch(Member::isStock)
+        ? "only replicas that run Redis or Valkey can take over"
+        : null;
   }
 
   private static String isolation(Group group, boolean leases) {

@@ -95,7 +95,13 @@ record ReplicationChecks(Discovery found, Group group, Report report) {
     if (group.isStrong() && !replica.info.is("vigil_is_voter", "1")) {
       return "is not a voter";
     }
+    boolean inSyncOnly =
+        group.primary().info.has(Guarantee.IN_SYNC) && Guarantee.whyAsynchronous(group) == null;
+    if (inSyncOnly && replica.isStock()) {
+      return "runs Redis or Valkey, so writes do not wait for it";
+    }
     return replica.info.is("vigil_synced", "0")
+            || (inSyncOnly && group.primary().info.is(Guarantee.IN_SYNC, "0"))
             || (group.primary().isReachable() && !follows(replica))
         ? "is not in sync"
         : null;

@@ -109,7 +109,12 @@ public final class Status {
     for (Group group : groups) {
       Member primary = group.primary();
       if (primary.isKnown() && !primary.isReplica() && !servesWrites(primary)) {
-        reasons.add(primary + ": It refuses writes: " + primary.info.text("vigil_writes") + ".");
+        reasons.add(
+            primary
+                + ": It refuses writes: "
+                + primary.info.text("vigil_writes")
+                + "."
+                + remedy(primary));
         down = true;
       }
     }
@@ -130,6 +135,31 @@ public final class Status {
     return primary.is("vigil_ready", "0") && !awaited.isEmpty()
         ? "Its shard waits for " + awaited + "."
         : "It is still catching up, or is shutting down.";
+  }
+
+  private static String remedy(Member primary) {
+    boolean leased =
+        primary.info.number("vigil_lending_sentinels")
+            >= primary.info.number("vigil_min_sentinels_to_write");
+    return primary.info.is("vigil_writes", "no-lease") && leased
+        ? " It may have been replaced, and too few "
+            + (primary.isClustered() ? "other primaries" : "Sentinels")
+            + " confirm its replicas. Bring them back, or accept the risk of losing writes with"
+            + " CONSISTENCY ACCEPT-LOSS on this node."
+        : "";
+  }
+
+  /** One line for each primary whose failover can lose acknowledged writes. */
+  private List<String> asynchronous() {
+    return groups.stream()
+        .filter(each -> Guarantee.whyAsynchronous(each) != null)
+        .map(
+            each ->
+                each
+                    + ": Replication is asynchronous because "
+                    + Guarantee.whyAsynchronous(each)
+                    + ".")
+        .toList();
   }
 
   private static boolean servesWrites(Member primary) {
@@ -180,6 +210,7 @@ public final class Status {
       switchObstacles().forEach(reason -> lines.add("  " + reason));
     }
     lines.addAll(report.messages((check, critical) -> check == Check.FILE_IGNORED));
+    lines.addAll(asynchronous());
     lines.add("Can lose a node now: " + verdict.answer);
     reasons.forEach(reason -> lines.add("  " + reason));
     return Report.printable(lines);
@@ -250,6 +281,7 @@ public final class Status {
         .put("status", verdict.name().toLowerCase(Locale.ROOT))
         .put("canLoseNode", verdict == Verdict.OK)
         .put("reasons", reasons)
+        .put("asynchronous", asynchronous())
         .put("witness", Objects.toString(report.witness, null))
         .put("singleCopy", report.witness == null ? null : hasSingleCopy())
         .put("canSwitchSites", report.sites.isEmpty() ? null : canSwitch())
