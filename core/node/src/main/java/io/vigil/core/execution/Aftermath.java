@@ -62,8 +62,9 @@ public final class Aftermath implements AfterCommand {
   @Override
   public void after(CommandContext context, long durationNanos) {
     DataInvocation invocation = (DataInvocation) context;
-    saves.changes += invocation.dirtyCount();
-    changes += invocation.dirtyCount();
+    long dirty = invocation.dirtyCount();
+    saves.changes += dirty;
+    changes += dirty;
     gate.executed(invocation);
     if (durationNanos > COSTLY_NANOS
         && (keyspace.hasIndexes() || invocation.spec().module() == BundledModule.VECTORSET)) {
@@ -73,9 +74,7 @@ public final class Aftermath implements AfterCommand {
     if (invocation.origin() == Origin.LOADING) {
       return;
     }
-    if (!propagation.isPrimary()
-        && invocation.dirtyCount() > 0
-        && !invocation.origin().mustObey()) {
+    if (dirty > 0 && !propagation.isPrimary() && !invocation.origin().mustObey()) {
       localWrite.run();
     }
     if (keyspace.preImages() != preImagesSeen) {

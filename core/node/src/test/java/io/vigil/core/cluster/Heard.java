@@ -5,6 +5,9 @@ import java.util.BitSet;
 
 /** For tests of one node alone: lets it think that it has heard of others. */
 public final class Heard {
+  /** The options of a cluster node whose in-sync set no other node is there to confirm. */
+  public static final String WITHOUT_BUS = "cluster-enabled yes\nvigil-min-replicas-to-answer 0\n";
+
   private Heard() {}
 
   /** The node with this id has just sent something. */

@@ -32,7 +32,7 @@ class ClusterModeTest {
             + "vars currentEpoch 2 lastVoteEpoch 0\n";
     MemoryDisk disk = new MemoryDisk();
     disk.put("nodes.conf", nodes.getBytes(StandardCharsets.ISO_8859_1));
-    CommandTester made = new CommandTester("cluster-enabled yes\nenable-debug-command yes", disk);
+    CommandTester made = new CommandTester("enable-debug-command yes\n" + Heard.WITHOUT_BUS, disk);
     Heard.from(made.node().cluster(), OTHER);
     made.world().advanceMs(3000);
     return made;

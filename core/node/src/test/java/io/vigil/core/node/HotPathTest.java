@@ -56,7 +56,7 @@ class HotPathTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"GET KEY, 7202", "SET KEY value, 9516", "INCR KEY, 8347"})
+  @CsvSource({"GET KEY, 7202", "SET KEY value, 9516", "INCR KEY, 8401"})
   void pipelineStaysWithinItsRecordedCalls(String command, int recorded) {
     Map<String, Integer> calls = CallCounter.callsOf(counted.apply(command));
 

@@ -24,7 +24,7 @@ class LeasedPrimaryTest {
   }
 
   @Test
-  void writesOnlyWithIt() {
+  void servesOnlyWithIt() {
     assertThat(tester.text("SET", "a", "1")).isEqualTo(REFUSED);
     lend("first");
     assertThat(tester.text("SET", "a", "1")).isEqualTo(REFUSED);
@@ -34,7 +34,7 @@ class LeasedPrimaryTest {
         .contains("vigil_min_sentinels_to_write:2\r\nvigil_lending_sentinels:2\r\n");
     tester.world().advanceMs(1000);
     assertThat(tester.text("SET", "a", "2")).isEqualTo(REFUSED);
-    assertThat(tester.text("GET", "a")).isEqualTo("$1\r\n1\r\n");
+    assertThat(tester.text("GET", "a")).isEqualTo(REFUSED);
   }
 
   @Test
@@ -71,7 +71,7 @@ class LeasedPrimaryTest {
     TestClient writer = tester.connect();
     writer.arrives(TestClient.encode("DEL", "missing"));
     tester.world().passMs(1000);
-    assertThat(tester.text("EVAL", "return 1", "0")).isEqualTo(":1\r\n");
+    assertThat(tester.text("ECHO", "x")).isEqualTo("$1\r\nx\r\n");
     assertThat(writer.isClosed()).isTrue();
     assertThat(writer.takeText()).startsWith("-INDOUBT");
     assertThat(tester.text("SET", "a", "2")).isEqualTo(REFUSED);

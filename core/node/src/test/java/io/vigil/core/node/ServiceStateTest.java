@@ -24,7 +24,7 @@ class ServiceStateTest {
     "port 6379, ok, ok",
     "min-replicas-to-write 1, ok, too-few-replicas",
     "vigil-min-replicas-to-answer 1, ok, too-few-replicas",
-    "vigil-min-sentinels-to-write 1, ok, no-lease",
+    "vigil-min-sentinels-to-write 1, no-lease, no-lease",
     "replicaof 10.0.0.1 7000, loading, read-only",
     "replicaof 10.0.0.1 7000;replica-serve-stale-data yes, ok, read-only",
     "replicaof 10.0.0.1 7000;replica-read-only no, loading, ok",

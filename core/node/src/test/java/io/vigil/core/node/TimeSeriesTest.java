@@ -373,7 +373,7 @@ class TimeSeriesTest {
                 + "\n"
                 + line.formatted(TO, 2, first ? "" : "myself,", secondSlots).strip()
                 + "\nvars currentEpoch 2 lastVoteEpoch 0\n"));
-    CommandTester shard = new CommandTester(OPTIONS + "cluster-enabled yes", disk);
+    CommandTester shard = new CommandTester(OPTIONS + Heard.WITHOUT_BUS, disk);
     Heard.from(shard.node().cluster(), first ? TO : FROM);
     shard.world().advanceMs(3000);
     return shard;

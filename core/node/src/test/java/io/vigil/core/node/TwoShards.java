@@ -33,7 +33,7 @@ final class TwoShards {
   private static CommandTester start(Starter starter, String map, String peer) {
     MemoryDisk disk = new MemoryDisk();
     disk.put("nodes.conf", Ascii.bytes(map));
-    CommandTester node = starter.apply("enable-debug-command yes\ncluster-enabled yes", disk);
+    CommandTester node = starter.apply("enable-debug-command yes\n" + Heard.WITHOUT_BUS, disk);
     Heard.from(node.node().cluster(), peer);
     node.world().advanceMs(3000);
     return node;

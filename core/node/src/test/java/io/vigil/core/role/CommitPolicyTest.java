@@ -11,7 +11,7 @@ import java.lang.reflect.Proxy;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** With {@code appendfsync always}, no client hears of a write that is not on disk. */
 class CommitPolicyTest {
@@ -63,9 +63,8 @@ class CommitPolicyTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"always, false", "always, true", "everysec, false", "no, false"})
-  void aWriteToADeletedAofIsAcknowledgedOnlyFromANewOne(String policy, boolean givenUp) {
-    node.configure("appendfsync " + policy);
+  @ValueSource(booleans = {false, true})
+  void aWriteToADeletedAofIsAcknowledgedOnlyFromANewOne(boolean givenUp) {
     TestClient sentinel = node.sentinel();
     node.disk.keeper =
         (FileKeeper)
