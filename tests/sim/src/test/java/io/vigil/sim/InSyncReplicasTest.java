@@ -280,12 +280,57 @@ class InSyncReplicasTest {
   }
 
   @Test
-  void aReplicaThatTheOperatorPromotesWithoutSentinelsServes() {
+  void aReplicaThatTheOperatorPromotesWithoutSentinelsServesAlsoAfterARestart() {
     start(Mode.SENTINEL, 1);
     managers.forEach(SimMachine::kill);
     primary.kill();
-    replicas.getFirst().require("REPLICAOF", "NO", "ONE");
-    assertThat(write(replicas.getFirst(), 10)).isEqualTo("OK");
+    SimMachine replica = replicas.getFirst();
+    replica.config(replica.config() + "replicaof 10.0.0.1 6379\n").kill().start();
+    replica.require("REPLICAOF", "NO", "ONE");
+    assertThat(write(replica, 100)).isEqualTo("OK");
+    scenario.run(100);
+    replica.kill().start();
+    assertThat(write(replica, 12_000)).isEqualTo("OK");
+  }
+
+  @Test
+  void acceptingTheRiskDoesNotOverwriteAReplicaWithNewerData() {
+    start(Mode.SENTINEL, 1);
+    SimDisk older = primary.disk().copy();
+    assertThat(write(primary, 100)).isEqualTo("OK");
+    managers.forEach(SimMachine::kill);
+    primary.kill().restore(older).start();
+    scenario.run(3_000);
+    assertThat(primary.call(ACCEPT_LOSS.split(" "))).startsWith("ERR A replica has newer data");
+    assertThat(replicas.getFirst().call("LLEN", LIST)).isEqualTo("2");
+  }
+
+  @Test
+  void anOperatorCanPromoteAReplicaThatHasLongBeenCutOff() {
+    start(Mode.SENTINEL, 1);
+    scenario.partition(replicas, List.of(primary), LONG_MS);
+    assertThat(write(primary, 1_200)).isEqualTo("OK");
+    scenario.run(100_000);
+    primary.kill();
+    scenario.run(5_000);
+    managers.getFirst().require("SENTINEL", "FAILOVER", SentinelGroup.NAME);
+    assertThat(write(awaitSuccessor(), 3_000)).isEqualTo("OK");
+  }
+
+  @Test
+  void aBindingThatCouldNotBeSavedIsSavedLater() {
+    start(Mode.SENTINEL, 1);
+    managers.forEach(SimMachine::kill);
+    scenario.run(100);
+    primary.require(ACCEPT_LOSS.split(" "));
+    scenario.run(100);
+    primary.disk().full(true);
+    managers.forEach(SimMachine::start);
+    scenario.run(3_000);
+    primary.disk().full(false);
+    scenario.run(2_000);
+    isolate(primary);
+    assertThat(primary.kill().start().info("vigil_sentinel_quorum")).isEqualTo("2");
   }
 
   @Test

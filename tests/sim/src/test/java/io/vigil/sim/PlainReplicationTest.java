@@ -87,6 +87,7 @@ final class PlainReplicationTest {
     primary.start();
     awaitLinks(first);
     assertThat(primary.call("GET", "key")).isEqualTo("old");
+    assertThat(first.call("GET", "key")).isEqualTo("old");
     assertThat(savedDatasets(first)).hasSize(1);
 
     // The full sync has undone the local write, so the replica is a source again.

@@ -29,6 +29,9 @@ final class EpochFile {
   /** Above the versions of all earlier runs, even if the clock has been set back. */
   long firstVersion;
 
+  /** True while the file lacks what the last save was to write. */
+  boolean hasFailed;
+
   EpochFile(Env env, Settings settings) {
     this.env = env;
     this.settings = settings;
@@ -65,9 +68,10 @@ final class EpochFile {
             "fence",
             () -> env.disk().replace(path, path + ".tmp", line),
             failure -> {
-              if (failure != null) {
+              if (failure != null && !hasFailed) {
                 env.log().warning("Cannot save " + path + ": " + failure.getMessage());
               }
+              hasFailed = failure != null;
               then.run();
             });
   }

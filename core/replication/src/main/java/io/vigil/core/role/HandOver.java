@@ -533,7 +533,7 @@ public final class HandOver {
     if (accepted) {
       boolean bySentinel = leader != null;
       if (recorded) {
-        node.roleRecord.save();
+        node.roleRecord.save(false);
       }
       clear();
       node.roleSwitch.handedOver(bySentinel);

@@ -18,9 +18,6 @@ import java.util.List;
  * releases a reply.
  */
 public final class InSyncReplicas {
-  /** What the operator can do about a primary that waits for its managers. */
-  static final String REMEDY =
-      "Bring them back, or accept the risk of losing writes with CONSISTENCY ACCEPT-LOSS";
 
   /** How long a write waits for a replica once another has it. */
   private static final long LATE_MS = 250;
@@ -201,10 +198,10 @@ public final class InSyncReplicas {
   /**
    * Refuses the PSYNC of a replica that may have writes of the true primary: one of a later epoch,
    * or one that would have to discard writes of this epoch. While this primary is unconfirmed, any
-   * epoch counts.
+   * epoch counts. A restore is an order to replace those writes.
    */
   void checkRival(Position theirs) {
-    if (!rule.isBound() || !theirs.has(Position.PROTECTED)) {
+    if (!rule.isBound() || !theirs.has(Position.PROTECTED) || node.takeover.isWanted()) {
       return;
     }
     ReplicationStream stream = node.stream;
@@ -229,10 +226,14 @@ public final class InSyncReplicas {
     if (!managed || !isAutomatic()) {
       return false;
     }
-    boolean waited = rule.awaitsManagers() || node.restart.isBehind();
+    if (node.restart.isBehind()) {
+      throw new CommandError(
+          "ERR A replica has newer data than this node. Send REPLICAOF NO ONE to that replica, or"
+              + " to this node to give them up");
+    }
+    boolean waited = rule.awaitsManagers();
     if (waited) {
       node.log().warning("By operator request, writes go on without the managers' confirmation.");
-      node.restart.acceptLoss();
       confirmed();
     }
     return node.sentinels.forgetAbsent() || waited;
@@ -431,6 +432,9 @@ public final class InSyncReplicas {
   /** Once a second. A primary that takes no writes must also notice that it is cut off. */
   void review() {
     refresh();
+    if (node.epochFile.hasFailed) {
+      record();
+    }
     if (managed && isAutomatic() && !node.lineage.isClustered()) {
       node.lineage.sentinelIntroduced();
       if (rule.isBound() && node.sentinels.haveEndedLeases()) {
@@ -484,7 +488,7 @@ public final class InSyncReplicas {
     stuckMs = durationMs;
     long limitMs = node.sentinels.haveEndedLeases() ? STUCK_MS : node.replyTimeoutMs();
     if (stuckMs >= limitMs && !isCutOff) {
-      node.log().warning("This primary serves no data: " + problem() + ". " + REMEDY + ".");
+      node.log().warning("This primary serves no data: " + problem() + ". " + remedy() + ".");
     }
     isCutOff = stuckMs >= limitMs || (isCutOff && stuckMs > 0);
   }
@@ -494,6 +498,14 @@ public final class InSyncReplicas {
     return "it may have been replaced, and too few "
         + (node.lineage.isClustered() ? "other primaries" : "Sentinels")
         + " confirm its replicas";
+  }
+
+  /** What the operator can do about that. */
+  String remedy() {
+    return "Bring them back, or accept the risk of losing writes with CONSISTENCY ACCEPT-LOSS"
+        + (node.lineage.isClustered()
+            ? ". If most primaries are gone, send their replicas CLUSTER FAILOVER TAKEOVER instead"
+            : "");
   }
 
   private void removeLate() {

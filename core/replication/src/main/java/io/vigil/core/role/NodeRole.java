@@ -144,7 +144,7 @@ public final class NodeRole implements Role {
 
   private void updateRecord(Cause cause) {
     if (cause.has(Step.RECORD_ROLE)) {
-      node.roleRecord.save();
+      node.roleRecord.save(cause == Cause.OPERATOR_PROMOTION);
     } else if (!cause.has(Step.KEEP_RECORD)) {
       node.roleRecord.clear();
     }

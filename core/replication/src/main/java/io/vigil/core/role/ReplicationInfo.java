@@ -81,6 +81,9 @@ public final class ReplicationInfo {
     if (node.inSync.isActive()) {
       out.field("vigil_in_sync_replicas", node.inSync.count());
     }
+    if (node.inSync.isAutomatic() && node.sentinels.needed() > 0) {
+      out.field("vigil_sentinel_quorum", node.sentinels.needed());
+    }
     if (node.inSync.areAwaited) {
       out.field("vigil_held_answers", node.gate.heldCount());
       out.field("vigil_unanswered_writes", node.gate.timeouts());

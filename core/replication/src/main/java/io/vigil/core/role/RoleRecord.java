@@ -5,7 +5,7 @@ import io.vigil.core.persist.store.MarkerFile;
 import io.vigil.core.persist.store.Sidecar;
 
 /**
- * Carries the outcome of FAILOVER or REPLICAOF NO ONE without a manager through restarts. The
+ * Carries the outcome of REPLICAOF NO ONE, or of FAILOVER without a manager, through restarts. The
  * configuration may be read-only or on the command line, so the record names the configured role
  * that it overrides. It ends once the operator sets another role, by a command or in the
  * configuration.
@@ -50,10 +50,13 @@ public final class RoleRecord {
     return source;
   }
 
-  /** One of those commands has given this node its present role. */
-  void save() {
+  /**
+   * One of those commands has given this node its present role. Managers record a FAILOVER
+   * themselves, but a promotion by hand usually means that they are gone.
+   */
+  void save(boolean byHand) {
     String role = text(node.role.primary());
-    if (role.equals(configured) || node.lineage.isManaged()) {
+    if (role.equals(configured) || (!byHand && node.lineage.isManaged())) {
       clear();
     } else {
       exists = true;

@@ -44,7 +44,7 @@ public final class SentinelQuorum {
   }
 
   /** 0 unless this node is bound. */
-  private long needed() {
+  long needed() {
     return node.epochFile.quorum;
   }
 

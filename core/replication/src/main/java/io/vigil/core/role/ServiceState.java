@@ -228,7 +228,7 @@ public final class ServiceState implements Obstacle.Source {
           + " This master serves no data: "
           + explain(obstacle)
           + ". "
-          + InSyncReplicas.REMEDY
+          + node.inSync.remedy()
           + ".";
     }
     return obstacle == Obstacle.DISK_ERROR && !node.persistence.refusesWrites()

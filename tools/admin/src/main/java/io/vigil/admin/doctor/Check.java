@@ -17,7 +17,7 @@ enum Check {
   NO_QUORUM("Restore or add Sentinels, or lower the quorum with SENTINEL SET <group> quorum."),
   NO_MAJORITY(
       "Restore the missing Sentinels. If they are gone for good, run SENTINEL RESET <group> on each"
-          + " remaining one."),
+          + " remaining one, and then CONSISTENCY ACCEPT-LOSS on each data node."),
   NO_SPARE_SENTINEL(
       "Run at least three Sentinels on separate hosts, with a quorum below their number."),
   DEAD_SENTINEL(

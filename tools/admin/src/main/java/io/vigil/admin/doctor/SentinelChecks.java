@@ -125,6 +125,14 @@ record SentinelChecks(Discovery found, Group group, Report report) {
     return votes(watch) - Math.max(majority(watch), watch.primary().number("quorum"));
   }
 
+  /** The nodes' quorum outlasts SENTINEL RESET, which a partitioned Sentinel may get too. */
+  private long rememberedQuorum() {
+    return group.nodes().stream()
+        .mapToLong(each -> each.info.number("vigil_sentinel_quorum"))
+        .max()
+        .orElse(0);
+  }
+
   private void election(Watch watch) {
     long votes = votes(watch);
     long quorum = watch.primary().number("quorum");
@@ -138,6 +146,11 @@ record SentinelChecks(Discovery found, Group group, Report report) {
     } else if (votes >= quorum
         && group.watches().stream().allMatch(each -> each.quorumCheck().startsWith("NOQUORUM"))) {
       report.critical(Check.NO_MAJORITY, group, watch.quorumCheck());
+    } else if (votes < rememberedQuorum()) {
+      report.critical(
+          Check.NO_MAJORITY,
+          group,
+          count + ", but a data node still needs " + rememberedQuorum() + " after a failover.");
     } else if (spareVotes(watch) == 0) {
       report.warning(
           Check.NO_SPARE_SENTINEL,

@@ -146,6 +146,10 @@ public final class Status {
             + (primary.isClustered() ? "other primaries" : "Sentinels")
             + " confirm its replicas. Bring them back, or accept the risk of losing writes with"
             + " CONSISTENCY ACCEPT-LOSS on this node."
+            + (primary.isClustered()
+                ? " If most primaries are gone, send their replicas CLUSTER FAILOVER TAKEOVER"
+                    + " instead."
+                : "")
         : "";
   }
 

@@ -112,7 +112,7 @@ public final class ReplicaSide implements SyncTarget {
   private final Lineage lineage;
   private final DonorChoice donors = new DonorChoice();
   private final DivergedData diverged = new DivergedData(this);
-  private final DataSource source = new DataSource(this);
+  final DataSource source = new DataSource(this);
   final SyncSpace space = new SyncSpace(this, diverged);
   private SyncPermit syncPermit;
   private final Rewind rewind = new Rewind(this);

@@ -120,6 +120,7 @@ public final class Rewind {
             && files.isPossible()
             && side.isResumable()
             && side.lineage().isSynced()
+            && !side.source.isWritten() // Only a full sync undoes every local write.
             && !side.group.isHandingOver()
             && !here().equals(tried);
     // Otherwise the second id may end where this node heard of a failover, not where that happened.

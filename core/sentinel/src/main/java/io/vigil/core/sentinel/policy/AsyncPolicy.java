@@ -16,7 +16,7 @@ final class AsyncPolicy extends FailoverPolicy {
 
   @Override
   public List<MonitoredReplica> candidates(long nowMs) {
-    return new Candidates(group, nowMs, false).ranked();
+    return new Candidates(group, nowMs, true).ranked();
   }
 
   @Override

@@ -117,13 +117,12 @@ public final class Candidates {
   }
 
   /** How old a replica's report and data may be. */
-  record Limits(long infoValidMs, long primaryDownMs, long downAfterMs, boolean primaryLostData) {
+  record Limits(long infoValidMs, long primaryDownMs, long downAfterMs, boolean anyAge) {
     Freshness judge(long infoAgeMs, long linkDownMs) {
       if (infoAgeMs > infoValidMs) {
         return Freshness.OLD_REPORT;
       }
-      // Such a primary answered PING while it loaded, so the link was down for longer than it was.
-      boolean recent = primaryLostData || linkDownMs <= primaryDownMs + downAfterMs * 10;
+      boolean recent = anyAge || linkDownMs <= primaryDownMs + downAfterMs * 10;
       return recent ? Freshness.CURRENT : Freshness.LONG_DISCONNECTED;
     }
   }
@@ -133,8 +132,11 @@ public final class Candidates {
     long infoValidMs =
         group.subjectivelyDown() ? timings.pingPeriodMs() * 5 : timings.infoPeriodMs() * 3;
     long primaryDownMs = Math.max(group.absentForMs(nowMs), lostByAllForMs());
+    // Such a primary answered PING while it loaded, so the link was down for longer than it was.
     boolean lostItsData = group.report().isBehind() || group.identity().isStranger();
-    return new Limits(infoValidMs, primaryDownMs, group.downAfterMs(), lostItsData);
+    boolean givesUpWrites = ordered && group.subjectivelyDown() && group.inSync().binds();
+    return new Limits(
+        infoValidMs, primaryDownMs, group.downAfterMs(), lostItsData || givesUpWrites);
   }
 
   private boolean isCurrent(MonitoredReplica replica, Limits limits) {
