@@ -302,8 +302,10 @@ public final class AofRecorder {
       return AofRelation.OFF;
     }
     boolean bypassed = bypassedBase != null && bypassedBase.equals(aof.manifest().base());
+    // Just after a rewrite, the record is still that of the earlier base.
+    String baseId = known.about(aof.manifest()).baseId();
     return aof.isComplete() && !bypassed
-        ? AofRelation.beside(known.baseId(), aof.currentBytes() + (writer.isWritten() ? 0 : 1))
+        ? AofRelation.beside(baseId, aof.currentBytes() + (writer.isWritten() ? 0 : 1))
         : AofRelation.aheadOf(known.baseId());
   }
 }

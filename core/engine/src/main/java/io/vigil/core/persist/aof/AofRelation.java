@@ -44,6 +44,14 @@ public record AofRelation(String text) {
     return !aof.baseId().isEmpty() && text.startsWith(BESIDE + aof.baseId() + ":");
   }
 
+  /** False if the save or the record does not name its base. */
+  public boolean isBesideAnother(AofRecord aof) {
+    return isBesideAny()
+        && !text.startsWith(BESIDE + ":")
+        && !aof.baseId().isEmpty()
+        && !isBeside(aof);
+  }
+
   public boolean isAheadOf(AofRecord aof) {
     return !aof.baseId().isEmpty() && equals(aheadOf(aof.baseId()));
   }

@@ -206,6 +206,11 @@ enum FileOrder {
       return at.rdbContinuesAof() ? SAVED_LATER : AOF_BEHIND;
     }
     boolean ordered = at.rdb.source == Source.OWN || !relation.text().isEmpty();
+    if (at.setting != Setting.ON
+        && relation.isBesideAnother(at.record())
+        && at.rdb.seconds > at.aof.baseSeconds) {
+      return SAVED_WITHOUT_THIS_AOF;
+    }
     if (relation.isBesideAny() || (ordered && at.aof.rewritten)) {
       return AOF_WENT_ON;
     }

@@ -33,6 +33,9 @@ class FileOrderTest {
           a save beside a failed AOF  | OWN     | ahead:b     |                  | AOF_BEHIND     | AOF_BEHIND     | AOF_BEHIND
           files replaced at the end   | OWN     | ahead:other |                  | AOF_BEHIND     | SAVED_WITHOUT_THIS_AOF | AOF_BEHIND
           a shortened AOF             | OWN     | beside:b:20 |                  | AOF_BEHIND     | AOF_WENT_ON    | AOF_BEHIND
+          an earlier AOF put back     | OWN     | beside:c:5  |                  | SAVED_WITHOUT_THIS_AOF | AOF_WENT_ON | SAVED_WITHOUT_THIS_AOF
+          a later AOF put in place    | OWN     | beside:c:5  | laterBase        | AOF_WENT_ON    | AOF_WENT_ON    | AOF_WENT_ON
+          a save before the record    | OWN     | beside::5   |                  | AOF_WENT_ON    | AOF_WENT_ON    | AOF_WENT_ON
           a save of a second server   | OWN     | off         |                  | SAVED_WITHOUT_THIS_AOF | SAVED_WITHOUT_THIS_AOF | SAVED_WITHOUT_THIS_AOF
           a start after a restore     | OWN     | beside:b:5  | stopped outdated | AOF_OUTDATED   | AOF_OUTDATED   | AOF_OUTDATED
           an earlier save             | COPY    | beside:b:5  |                  | COPY_RESTORED  | COPY_IGNORED   | COPY_RESTORED
