@@ -273,18 +273,20 @@ final class SentinelCommandsIT {
             .toList();
   }
 
-  /** A node's INFO gains its group id, and the error of our probe, in the first seconds. */
+  /**
+   * In the first seconds, a node's INFO gains its group id and the error of our probe. It has a
+   * quorum only until our Sentinel has met the stock one.
+   */
   private void awaitCurrentInfoCaches() {
     for (SentinelProcess sentinel : sentinels) {
       Await.until(
-          () -> "both nodes show their group id: " + sentinel.output(),
+          () -> "both nodes show their group id and no quorum: " + sentinel.output(),
           SentinelProcess.PATIENCE,
-          () ->
-              sentinel
-                      .call("SENTINEL", "INFO-CACHE", "mymaster")
-                      .split("vigil_group_id:\\w", -1)
-                      .length
-                  == 3);
+          () -> {
+            String cache = sentinel.call("SENTINEL", "INFO-CACHE", "mymaster");
+            return cache.split("vigil_group_id:\\w", -1).length == 3
+                && !cache.contains("vigil_sentinel_quorum");
+          });
     }
   }
 
