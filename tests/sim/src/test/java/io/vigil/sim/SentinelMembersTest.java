@@ -166,7 +166,8 @@ class SentinelMembersTest {
       startSentinels(old + 2);
       group.run(15_000);
     }
-    group.partition(List.of(12, 13), List.of(11, 14, 15, 1, 2), 30_000);
+    // They keep the replica, since they hold no election without a candidate.
+    group.partition(List.of(12, 13, 2), List.of(11, 14, 15, 1), 30_000);
     group.restart(12, 13);
     group.run(29_000);
     assertThat(group.log()).contains("[12] +try-failover").doesNotContain("+elected-leader");

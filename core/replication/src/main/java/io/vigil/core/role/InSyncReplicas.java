@@ -25,6 +25,9 @@ public final class InSyncReplicas {
   /** The same while no replica has it: without any member, there is no failover. */
   private static final long ALL_LATE_MS = 400;
 
+  /** The same where replicas fsync before they acknowledge, which slow disks must not rule out. */
+  private static final long ALL_LATE_SYNCING_MS = 1_000;
+
   /** Waits are counted in ticks, so that a stall of this process makes no replica late. */
   private static final long TICK_MS = 50;
 
@@ -392,7 +395,7 @@ public final class InSyncReplicas {
   /** Admits a replica that has all writes, or has acknowledged the last probe in time. */
   private void probe(Follower follower) {
     boolean replied = follower.probedMs != NEVER && follower.has(follower.owed);
-    long allowedMs = count() > 0 ? LATE_MS : ALL_LATE_MS;
+    long allowedMs = allowedMs(count() > 0);
     if (follower.has(lastWrite) || (replied && node.nowMs() - follower.probedMs < allowedMs)) {
       admit(follower);
     } else if (replied || follower.probedMs == NEVER) {
@@ -522,6 +525,13 @@ public final class InSyncReplicas {
     return rule.isMember(member)
         && (!member.isCandidate
             || (member.link.takesFullSync() && node.gate.heldCount() > 0)
-            || member.lateMs >= (anotherHasIt ? LATE_MS : ALL_LATE_MS));
+            || member.lateMs >= allowedMs(anotherHasIt));
+  }
+
+  private long allowedMs(boolean anotherHasIt) {
+    if (anotherHasIt) {
+      return LATE_MS;
+    }
+    return node.settings.appendFsync.is("always") ? ALL_LATE_SYNCING_MS : ALL_LATE_MS;
   }
 }
